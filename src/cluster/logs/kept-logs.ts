@@ -14,19 +14,26 @@ const BURST = 60;
 const CONCURRENT_READS = 8;
 const TIMEOUT_MS = 10_000;
 
-/** A Job has a log of its last failure, and one of the last container that was stopped while it ran. */
+/** We keep up to two logs per Job: one for its last failure, and one for the last container that was stopped. */
 type RunEnding = "failed" | "stopped";
 
 interface KeptLogSlot {
   readonly namespace: string;
   run: EndedRun;
-  /** The log of `run`, or of an earlier run with the same end while `run` could not be read. */
+  /** The log of `run`. Until that has been read, it may be the log of an earlier run that ended the same way. */
   result: ContainerLog | NoLog | undefined;
   isDue: boolean;
   isReading: boolean;
 }
 
-/** Saves the end of a log in memory when a Job's container fails or is stopped, because Kubernetes may soon delete it with the pod. */
+/**
+ * Saves the end of a container's log in memory as soon as a Job's container fails or is stopped.
+ *
+ * When a Job hits its deadline, Kubernetes deletes its pod, and the log is gone before anyone reads the alert. So
+ * `observe` queues a read, `run` works through the queue under a rate limit, and `explain` attaches the result to the
+ * finding. Deleting the Job doesn't remove its log. A log stays until a more relevant run replaces it, or until it's
+ * evicted to stay within `MAX_LOGS`.
+ */
 export class KeptLogs {
   readonly #transport: Transport;
   readonly #clock: Clock;
@@ -106,10 +113,10 @@ export class KeptLogs {
     const result = await readLog(slot.namespace, run.log, options);
     slot.isReading = false;
     if (!endsAlike(run, slot.run)) return;
-    // A container that has started again meanwhile has only written the start of its log.
-    if (textValue(result) < textValue(slot.result)) return;
+    // Don't replace a better log. If the container has restarted meanwhile, we only got the start of its new one.
+    if (rankResult(result) < rankResult(slot.result)) return;
     if (typeof result === "string") slot.result = result === "Deleted" ? "Missed" : result;
-    else slot.result = bounded(result);
+    else slot.result = trimToLimit(result);
   }
 
   /** Adds the kept log of the finding's Job, or why there is none. */
@@ -136,10 +143,13 @@ const READ_KEPT_LOG: NextStep = {
   text: "Read the end of the log, which was saved before its pod was deleted. It's on the status page, and in the output of --logs.",
 };
 
-/** Reasons of a failed Job whose container did not end by itself. */
+/** Reasons for a Job's failure where the container didn't exit on its own. */
 const STOPPED: ReadonlySet<string> = new Set(["DeadlineExceeded", "Evicted", "PodFailed", "BackoffLimitExceeded"]);
 
-/** Marks no line as the cause: an error of an earlier attempt does not explain a deadline, nor one after SIGTERM a failed probe. */
+/**
+ * Returns the log with no line marked as the cause. An earlier attempt's error doesn't explain a missed deadline, and
+ * an error after SIGTERM doesn't explain a failed probe.
+ */
 function withoutCause(log: ContainerLog): ContainerLog {
   if (log.isUnfinished) return log;
   return withText({ ...log, isUnfinished: true }, log.lines ?? []);
@@ -149,7 +159,7 @@ function slotKey(uid: string, ending: RunEnding): string {
   return `${uid} ${ending}`;
 }
 
-/** A finding about a container that runs has no kept log. */
+/** Whether a kept log can stand in for the wanted one: same container, and also the same pod if it was unfinished. */
 function isSameKind(kept: ContainerLog, wanted: ContainerLog): boolean {
   return kept.container === wanted.container && (wanted.isUnfinished !== true || kept.pod === wanted.pod);
 }
@@ -157,32 +167,36 @@ function isSameKind(kept: ContainerLog, wanted: ContainerLog): boolean {
 function isWorthReading(run: EndedRun, slot: KeptLogSlot): boolean {
   const isSameRun = run.pod === slot.run.pod && run.atMs === slot.run.atMs;
   if (!isSameRun) return decisiveFailure(slot.run, run) === run;
-  return run.log.previous !== slot.run.log.previous && textValue(slot.result) < WITH_CAUSE;
+  return run.log.previous !== slot.run.log.previous && rankResult(slot.result) < WITH_CAUSE;
 }
 
 function endsAlike(a: EndedRun, b: EndedRun): boolean {
   return a.log.container === b.log.container && a.container?.exitCode === b.container?.exitCode;
 }
 
+/** The highest rank that `rankResult` gives: no text is 0, any text is 1, and text that shows the cause is 2. */
 const WITH_CAUSE = 2;
 
-function textValue(result: KeptLogSlot["result"]): number {
+function rankResult(result: KeptLogSlot["result"]): number {
   if (typeof result !== "object") return 0;
   return result.line?.isCause ? WITH_CAUSE : 1;
 }
 
-/** A Job without a log comes first, so that one with many pods cannot use up the requests. Then the newest, whose log is at risk. */
+/**
+ * Jobs with no log yet go first, so that one Job with many pods can't use up the requests. After that, the newest run
+ * goes first, because its log is the one at risk.
+ */
 function isMoreUrgent(slot: KeptLogSlot, other: KeptLogSlot): boolean {
   if (hasText(slot) !== hasText(other)) return !hasText(slot);
   return slot.run.atMs > other.run.atMs;
 }
 
 function hasText({ result }: KeptLogSlot): boolean {
-  return textValue(result) > 0;
+  return rankResult(result) > 0;
 }
 
-/** Copies the text, because a part of a string keeps the whole one in memory. */
-function bounded(log: ContainerLog): ContainerLog {
+/** Trims a log to `MAX_CHARACTERS`, and clones it because a substring would keep the whole response in memory. */
+function trimToLimit(log: ContainerLog): ContainerLog {
   const lines = [...(log.lines ?? [])];
   const room = MAX_CHARACTERS - (log.excerpt ?? []).join("").length;
   while (lines.join("").length > room) lines.shift();

@@ -1,4 +1,8 @@
-// Uses the log to tell a container that works from one that is stuck, for findings that rest only on how long it has run.
+// Uses the log to tell a working container from a stuck one, for findings that are based only on running time.
+//
+// Two init containers have each run for an hour. One prints "waiting for database" over and over, so we say that it's
+// stuck. The other logged a new migration a few seconds ago, so its finding drops to `info`. When the log is too short,
+// or talks about waiting without repeating itself, we leave the finding alone.
 import { oneLine } from "../../library/base/index.ts";
 import { bySeverity, type ContainerLog, type Finding } from "../findings/index.ts";
 import { forEachLimited } from "./reading/for-each-limited.ts";
@@ -10,17 +14,17 @@ import { parseLogLine } from "../../formats/log-lines/index.ts";
 
 const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual", "RunsLong", "HookRunsLong"]);
 
-/** Fewer lines show neither a loop nor progress. */
+/** With fewer lines than this, we can't recognize either a loop or progress. */
 const MIN_LINES = 6;
-/** In a loop, the lines appear this often on average. */
+/** A log counts as a loop if each distinct line appears this often on average. */
 const MIN_REPEATS = 3;
-/** A log whose last line is older has stopped. */
+/** A log has gone quiet if its last line is older than this. */
 const RECENT_MS = 5 * 60_000;
 const CONCURRENT_READS = 10;
 
 /** Dates, times of day and Unix times. */
 const TIME = /\d{4}[-/]\d\d[-/]\d\d|\d\d?:\d\d:\d\d(?:[.,]\d+)?|\b1\d{9}(?:\d{3}|\.\d+)?\b/g;
-/** A loop that counts its attempts writes new lines too. */
+/** Words that suggest a retry loop. Such a loop may number its attempts, so its lines differ without any progress. */
 const WAITING =
   /wait|retry|retries|attempt|sleep|again|refused|unavailable|not ready|no response|timed? ?out|fail|error/i;
 
@@ -44,9 +48,11 @@ function isComplaint(line: string): boolean {
 }
 
 /**
- * Adds what the log says about progress, and lists a container that may work after the others. `findings` come from `withLogs`, and `now`
- * is their wall time. Only a recent line lowers the severity, because a process that hangs also leaves lines that differ. The state stays,
- * so that logs change no exit code.
+ * Adds what the log says about progress, and sorts containers that may be working after the others. `findings` come
+ * from `withLogs`, and `now` is their wall time.
+ *
+ * Only a recent line lowers the severity, because a process that hung also leaves varied lines behind. The finding's
+ * state is never changed, so that reading logs doesn't affect the exit code.
  */
 export async function withProgress(
   findings: readonly Finding[],

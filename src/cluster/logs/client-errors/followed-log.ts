@@ -8,12 +8,22 @@ import { type LogReadOptions, requestLog } from "../read-log.ts";
 import { MAX_LINES } from "../excerpt/tail.ts";
 import { MAX_SCOPE_LINES } from "./scope-lines.ts";
 
-/** The assumed length of a line until one was seen. The kubelet's time and a line of JSON fit. */
+/** The line length that we assume until we've seen one. It fits the kubelet's timestamp and a line of JSON. */
 const USUAL_LINE_BYTES = 400;
-/** What was read stays valid for this long while the log is unavailable, so that one failed request does not end a finding. */
+/**
+ * How long the last result stays valid while the log is unavailable, so that one failed request doesn't resolve a
+ * finding.
+ */
 const OUTDATED_MS = 150_000;
 
-/** Reads the log of one run of a container incrementally, for the sidecar. It keeps only the errors and its position. */
+/**
+ * Follows the log of one run of a container for the sidecar, reading only what's new each time.
+ *
+ * Suppose that an operator logs "forbidden" once, among thousands of routine lines. We keep that error and our
+ * position, drop the rest, and continue from there in the next round. If the log grows faster than its byte budget, we
+ * skip to the newest lines and move `coveredFrom` forward, so that nobody takes the gap for silence. `FollowedLogs`
+ * discards all of this when the log is no longer wanted.
+ */
 export class FollowedLog {
   wanted: WantedLog;
   /** The size of the last response. */
@@ -25,7 +35,9 @@ export class FollowedLog {
   /** Undefined until a line with a time was read. */
   #position: LogPosition | undefined;
   #lineBytes = USUAL_LINE_BYTES;
-  /** For each change that the log was searched for, whether it is mentioned. */
+  /**
+   * For each waiting change that we searched for, whether the log mentions it. Dropped when the change stops waiting.
+   */
   #mentions: ReadonlyMap<string, boolean> = new Map();
 
   constructor(wanted: WantedLog) {
@@ -41,7 +53,7 @@ export class FollowedLog {
   async read(share: number, options: LogReadOptions<Transport>): Promise<void> {
     const { wanted } = this;
     const now = options.clock.now();
-    // After the next crash, the same request returns another run, so the end of an ended run is read again.
+    // An ended run is read afresh each time, because after another crash the same request returns a different run.
     const isRunning = wanted.startedAt !== undefined;
     const maxBytes = isRunning ? share : Math.min(share, Math.ceil(2 * MAX_LINES * this.#lineBytes));
     const { count, query } = newestLines(maxBytes, this.#lineBytes, this.#since(now));
@@ -52,7 +64,7 @@ export class FollowedLog {
     if (scan.lineCount > 0 || bytes >= maxBytes) this.#lineBytes = bytes / Math.max(1, scan.lineCount);
     const isWhole = scan.lineCount < count;
     this.mayHaveEnded = noLog === "Deleted" || noLog === "NotStarted" || (isWhole && this.#hasGapBefore(scan));
-    // The next request continues a response that has broken off.
+    // If the response was cut off, keep what arrived. The next request continues from there.
     const isPartial = noLog === "Unavailable" && isRunning && scan.startsAt > 0;
     if (noLog !== undefined && !isPartial) return this.#fail(noLog, now);
     this.#noLog = undefined;
@@ -60,14 +72,20 @@ export class FollowedLog {
     else this.#known = withoutLines(scan.result(isWhole));
   }
 
-  /** Returns the time to read from. It goes back for the lines around a change that became known only after they were read. */
+  /**
+   * Returns the time to read from. That's normally our position, but if we learn of a change after reading past it, we
+   * go back for the lines around it.
+   */
   #since(now: number): number | undefined {
     const from = Math.max(now - LOOK_BACK_MS, this.#known?.coveredFrom ?? 0);
     const unseen = this.wanted.changes.filter((change) => change.at >= from && !this.#mentions.has(changeKey(change)));
     return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - HABIT_MS), this.#position.at);
   }
 
-  /** Whether lines were skipped. Each request includes the last known line, unless the log has outrun its share or is another file. */
+  /**
+   * Whether we skipped lines. A response normally overlaps the last line we saw, unless the log outgrew its share or is
+   * now a different file.
+   */
   #hasGapBefore(scan: LogScan): boolean {
     return this.#position !== undefined && scan.startsAt > this.#position.at;
   }
@@ -99,7 +117,10 @@ function changeKey({ name, at }: WaitingChange): string {
   return `${name} ${at}`;
 }
 
-/** Keeps the lines that say why a run has ended, and copies them, because a part of a string keeps the whole one in memory. */
+/**
+ * Drops all text except the line that says why a run ended. That is cloned, because a substring would keep the whole
+ * response in memory.
+ */
 function withoutLines(read: ProgramLog): ProgramLog {
   const { lines: _, line, ...rest } = read.log;
   return { ...read, log: structuredClone(line && !rest.isUnfinished ? { ...rest, line } : rest) };

@@ -15,9 +15,9 @@ const MAX_LOGS = 500;
 
 /** The number of rounds from one request for a log to the next. */
 const ROUNDS = { troubled: 1, healthy: 2, forbidden: 20 } as const;
-/** A log that is no longer wanted is kept for this long, because a controller may be without its pod for a moment. */
+/** How long we keep a log that is no longer wanted, because a controller may be without a pod for a moment. */
 const FORGET_AFTER_ROUNDS = 6;
-/** A troubled program gets this many times the bytes of a healthy one. */
+/** A troubled controller gets this many times as many bytes as a healthy one. */
 const TROUBLED_WEIGHT = 4;
 
 interface FollowedLogsOptions {
@@ -33,12 +33,18 @@ interface FollowedLogsOptions {
 
 interface PolledLog {
   readonly log: FollowedLog;
-  /** The last round in which `wantedLogs` has returned it. */
+  /** The last round in which `wantedLogs` returned it. */
   wantedIn: number;
   readIn: number;
 }
 
-/** Polls the logs of controllers for the sidecar, in rounds with a fixed budget. Troubled programs get more requests and bytes. */
+/**
+ * Polls controllers' logs for the sidecar, in rounds with a fixed budget of requests and bytes.
+ *
+ * With forty operators, of which one has stopped reconciling, that one's log is read every round and gets a larger
+ * share of the bytes. The others are read every second round, and a log that we're forbidden to read is retried every
+ * ten minutes. A log is forgotten `FORGET_AFTER_ROUNDS` rounds after it was last wanted.
+ */
 export class FollowedLogs implements ControllerLogs {
   readonly #options: FollowedLogsOptions;
   readonly #slots: Map<string, PolledLog> = new Map();
@@ -87,7 +93,10 @@ export class FollowedLogs implements ControllerLogs {
     }
   }
 
-  /** Returns this round's logs, most overdue first so that none starves. Healthy logs alternate, which uses the bytes of both rounds. */
+  /**
+   * Returns this round's logs, most overdue first so that none starves. Only half of the healthy logs are read in each
+   * round, which spreads them over both rounds' byte budgets.
+   */
   #due(): readonly PolledLog[] {
     const current = [...this.#slots.values()].filter(({ wantedIn }) => wantedIn === this.#round);
     const allowed = current.filter((slot) => slot.log.result !== "Forbidden" || dueIn(slot) <= this.#round);
@@ -98,7 +107,7 @@ export class FollowedLogs implements ControllerLogs {
     return allowed.toSorted((a, b) => dueIn(a) - dueIn(b) || weightOf(b) - weightOf(a)).slice(0, count);
   }
 
-  /** The quiet logs come first, and leave what they do not need to the others. */
+  /** Reads the quietest logs first, so that the bytes they don't use go to the busier ones. */
   async #read(slots: readonly PolledLog[], signal: AbortSignal): Promise<void> {
     const { transport, clock, onOutdatedPod } = this.#options;
     const ordered = slots.toSorted((a, b) => a.log.bytes - b.log.bytes);

@@ -7,7 +7,7 @@ import { withScopeLines } from "./scope-lines.ts";
 import type { LogSink } from "../read-log.ts";
 import { asQuote, Tail, withText } from "../excerpt/tail.ts";
 
-/** The end of what was read of a log. */
+/** How far a log has been read. Several lines can share a timestamp, so it takes a count as well. */
 export interface LogPosition {
   /** The time of the last line. 0 if no line had one. */
   readonly at: number;
@@ -16,12 +16,18 @@ export interface LogPosition {
 }
 
 const START: LogPosition = { at: 0, count: 0 };
-/** A program writes its first line within this time after its start. */
+/** We assume that a process logs its first line within this time of starting. */
 const FIRST_LINE_MS = 60_000;
-/** Lines may be a little longer than those before. */
+/** Allows for lines being a little longer than those we've seen so far. */
 const LENGTH_MARGIN = 1.2;
 
-/** Searches one response or file of a controller's log for errors, and for the names of changed objects. Masks only what it keeps. */
+/**
+ * Searches one response or file of a controller's log for errors, and for the names of changed objects.
+ *
+ * Responses overlap, because `sinceTime` has whole seconds: if we stopped at 09:00:00.7, the next one starts at
+ * 09:00:00. So a scan takes the previous position, and only counts errors after it. Each scan is used once, and only
+ * the text that it keeps is masked.
+ */
 export class LogScan implements LogSink {
   lineCount = 0;
   /** The time of the first line that has one, or 0. */
@@ -33,7 +39,7 @@ export class LogScan implements LogSink {
   readonly #now: number;
   readonly #lines: Lines = new Lines();
   readonly #tail: Tail = new Tail();
-  /** The end of what an earlier scan has searched. Undefined once a line after it has come. */
+  /** How far an earlier scan got. Cleared once we've passed that point. */
   #known: LogPosition | undefined;
   #errors: readonly ClientError[] = [];
 
@@ -48,7 +54,10 @@ export class LogScan implements LogSink {
     this.#search(this.#lines.add(bytes));
   }
 
-  /** Call it only at the end of the log, because half a line may have half a credential. */
+  /**
+   * Searches the unterminated last line. Only call this at the real end of the log, because a line that was cut off may
+   * hold half a credential.
+   */
   end(): void {
     this.#search(this.#lines.end());
   }
@@ -128,7 +137,7 @@ export interface LineRange {
   readonly query: Readonly<Record<string, string>>;
 }
 
-/** The query for the newest lines that fit into `maxBytes`. `limitBytes` alone would keep the oldest. */
+/** Returns the query for the newest lines that fit in `maxBytes`. On its own, `limitBytes` would return the oldest. */
 export function newestLines(maxBytes: number, lineBytes: number, since: number | undefined): LineRange {
   const count = Math.max(1, Math.floor(maxBytes / (lineBytes * LENGTH_MARGIN)));
   const query = { tailLines: `${count}`, timestamps: "true", limitBytes: `${maxBytes}` };

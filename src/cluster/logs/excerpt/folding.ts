@@ -1,13 +1,17 @@
-// Turns the lines of a log into records, and "folds" away those that a reader skips: stack frames, progress meters, help and repetitions.
+// Turns log lines into records, and folds away those that a reader would skip: stack frames, progress meters, help text
+// and repetitions.
+//
+// A Java process may die with one line that names the exception, followed by sixty frames. The last five lines would
+// say nothing, so the excerpt is chosen from what remains after folding.
 import { masked } from "../../../formats/mask/index.ts";
 import { type LogRecord, parseLogLine, traceIn } from "../../../formats/log-lines/index.ts";
 
 /** The patterns look only at this much of a line. */
 export const MAX_EXAMINED = 600;
-/** The causes of a trace are at its start and its end. */
+/** A longer trace loses its middle, because the causes are at the start and the end. */
 const MAX_TRACE_LINES = 300;
 
-/** Frames that show what they are, and the texts around them. */
+/** Stack frames that can be recognized on their own, and the boilerplate around them. */
 const FRAMES: readonly RegExp[] = [
   // Java, Node, .NET and Ruby.
   /^\s+(?:at|from) (?:\S+(?:$|\()|.*(?::(?:line )?\d|\)$))|^\s*\.\.\. \d+ |^\/\S{1,300}:\d+:in [`'][^']*'$/,
@@ -28,7 +32,7 @@ const GO_LOCATION = /^\s+\S{1,300}\.(?:go|s):\d+(?: \+0x.*)?$/;
 const WITHOUT_WORDS = /^[^\p{L}\d]*$/u;
 /** The progress meters of curl and wget. */
 const METER = /^[\s\d.,:%=kKMGms-]{50,}$|^\s+(?:% Total +% Received|Dload +Upload)/;
-/** curl does not end the line of its meter before an error. */
+/** curl doesn't end its progress line before printing an error. */
 const METER_BEFORE_ERROR = /^[ \d.:kMG-]{50,100}(?=curl: )/;
 /** Ant indents the output of each task behind its name, which would hide a stack trace. */
 const TASK_TAG = /^ {1,9}\[[a-z]{2,9}\] /;
@@ -78,11 +82,14 @@ export function framesIn(records: readonly LogRecord[]): readonly boolean[] {
   });
 }
 
-/** Returns the indexes of the records that are worth reading, of repeated ones the last. Empty only for a log without any text. */
+/**
+ * Returns the indexes of the records worth reading, keeping only the last of any repeats. Only empty if the log has no
+ * text at all.
+ */
 export function fold(records: readonly LogRecord[], frames: readonly boolean[]): readonly number[] {
   const lastOf = new Map<string, number>();
   for (const [index, { text }] of records.entries()) {
-    // A script that `set -e` ends says nothing but its last command.
+    // Keep a shell trace on the last line. When `set -e` ends a script, the last command is the only clue.
     const isTrace = SHELL_TRACE.test(text) && index < records.length - 1;
     if (frames[index] || isTrace || [WITHOUT_WORDS, METER, HELP_OF_FLAG].some((noise) => noise.test(text))) continue;
     lastOf.set(/\d%/.test(text) ? lineShape(text) : text.trim(), index);
