@@ -12,10 +12,10 @@ import {
   schedulerCause,
 } from "./text.ts";
 
-/** Reasons of a CronJob that a stuck run explains. */
+/** Reasons for a CronJob's finding that a stuck run can explain. */
 const FOLLOWS_FROM_RUN: ReadonlySet<string> = new Set(["JobAlreadyActive", "JobsNotStarting"]);
 
-/** Checks of Jobs that may have finished, and then block nothing. */
+/** Checks that can report a finished Job, which doesn't block anything. */
 const OF_FINISHED_JOBS: ReadonlySet<FindingCore["check"]> = new Set([
   "ttl-ignored",
   "tracking-finalizer",
@@ -46,13 +46,19 @@ const CONTROLLERS: ReadonlySet<string | undefined> = new Set(Object.values(contr
 type AnyFinding = FindingCore & Partial<Pick<Finding, "state" | "mayBeHealthy">> & { readonly cause?: string | null };
 
 /**
- * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller, the
- * scheduler or Kueue does nothing because it has no leader or does not respond, and a run whose events have expired waits for the same
- * volume as another run. The retries of a run continue the failure of the run before it.
+ * Links each finding to the one that caused it, so that only the root cause raises an alert.
  *
- * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
- * nothing would raise an alert. Kueue is the exception: its Jobs do not wait for quota while it is scaled to zero. A Job that only
- * runs for long may be healthy, so it explains nothing.
+ * Suppose that a CronJob's run can't pull its image, and blocks the following runs. The Job's finding *shows* the fault
+ * "run of shop/backup" (`faultsShownBy`), and the CronJob's finding *may be explained by* the same fault
+ * (`faultsThatExplain`). Wherever those keys match, `link` sets `causedBy`. The same mechanism links waiting objects to
+ * a controller, scheduler or Kueue that has no leader or doesn't respond, a run whose events have expired to another
+ * that waits for a volume, and a run's retries to the failure before it.
+ *
+ * A cause may still be pending, so that its symptoms don't alert before it does. An `info` finding is never a cause,
+ * because then nothing would alert. The exception is Kueue scaled to zero, since its Jobs aren't really waiting for
+ * quota. A Job that has merely been running long may be healthy, so it explains nothing.
+ *
+ * An instance reflects one set of findings and never changes. Build a new one when they do.
  */
 export class RootCauses<F extends AnyFinding = AnyFinding> {
   /** The oldest finding for each fault that others can follow from. The keys are internal, such as "run of NAMESPACE/CRONJOB". */
@@ -106,7 +112,8 @@ function faultsShownByRun({ check, reason, state, object, owner, silencedUntil }
   const cronJob = `${object.namespace}/${owner.name}`;
   if (state === "failed") return [`failure of ${cronJob}`, ...(silencedUntil ? [] : [`failed run of ${cronJob}`])];
   if (OF_FINISHED_JOBS.has(check)) return [];
-  // Replace may delete each run while its finding is pending, and then nothing would raise an alert.
+  // A pending run doesn't explain a lack of successes. `Replace` may delete each run while its finding is still
+  // pending, and then nothing would ever alert.
   if (state === "pending") return [`run of ${cronJob}`];
   const lacksVolume = reason === "FailedAttachVolume" || reason === "FailedMount";
   return [
@@ -121,7 +128,7 @@ function showsSilentKueue({ check, severity, cause, object }: AnyFinding): boole
   return check === "no-answer" && object.name === KUEUE && (severity !== "info" || cause === "scaled-to-zero");
 }
 
-/** Returns the faults of a controller that does not respond. Only a critical finding counts for its whole process. */
+/** Returns the faults that an unresponsive controller shows. Only a critical finding implicates its whole process. */
 function silencesShownBy({ check, severity, object, owner, causedBy, silencedUntil }: AnyFinding): readonly string[] {
   if (check !== "no-answer" || causedBy || silencedUntil !== undefined) return [];
   return [schedulerCause(object.name), ...(severity === "critical" ? [`silence of ${owner.name}`] : [])];
@@ -144,10 +151,10 @@ function faultsThatExplain(finding: Finding): readonly string[] {
 function faultsOfOtherRuns({ check, reason, severity, noLog, object, owner }: Finding): readonly string[] {
   const cronJob = `${object.namespace}/${owner.name}`;
   if (reason === "SandboxNotReady") return [`volume of ${cronJob}`];
-  // The warning about another run must not replace a page.
+  // A warning about another run must not suppress a critical alert.
   if (severity === "critical") return [];
   if (check === "crash-loop") return [`failed run of ${cronJob}`];
-  // The next run shows what has kept this one from starting until its deadline.
+  // A later run that can't start shows what kept this one from starting before its deadline.
   return reason === "DeadlineExceeded" && noLog === "NotStarted" ? [`start of ${cronJob}`] : [];
 }
 
@@ -214,8 +221,9 @@ export function mayFollowFromControlPlane(finding: Finding): boolean {
 }
 
 /**
- * Returns a finding for the API server's watch cache, which may lag by `atMostMs`, or undefined without lag. A change and the controller's
- * reaction both pass through that cache, so it explains a delay of twice that time, which begins at `since`.
+ * Returns a finding for the API server's watch cache, which may lag by up to `atMostMs`, or undefined if it doesn't. A
+ * change and the controller's reaction both pass through that cache, so it can explain twice that delay, and `since` is
+ * set that far back.
  */
 export function serverFinding(atMostMs: number, now: number): FindingCore | undefined {
   if (atMostMs === 0) return undefined;
@@ -231,7 +239,7 @@ export function serverFinding(atMostMs: number, now: number): FindingCore | unde
   };
 }
 
-/** Names the API server in place of a controller that seems to do nothing, if its lag explains that. */
+/** Blames the API server instead of a seemingly idle controller, if the watch cache's lag explains the whole wait. */
 export function explainByServer(finding: Finding, server: FindingCore | undefined): Finding {
   const isSilence = blamesController(finding) || blamesScheduler(finding.cause) || finding.cause === KUEUE_CAUSE;
   if (!server || !isSilence || Date.parse(finding.since ?? "") < Date.parse(server.since ?? "")) return finding;

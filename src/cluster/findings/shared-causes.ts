@@ -1,11 +1,12 @@
 import { getOrCreate } from "../../library/base/index.ts";
 import type { Finding } from "./finding.ts";
 
+/** The same error from this many different owners points at what they share, rather than at one workload. */
 const MIN_OWNERS = 2;
 
-/** Only the end of messages is compared: an error ends with its reason, and a long message has lost its middle. */
+/** We only compare the ends of messages, because an error ends with its reason and a long one has lost its middle. */
 const COMPARED_LENGTH = 60;
-/** The API server cuts a longer `generateName`. */
+/** The API server truncates a `generateName` to this length. */
 const MAX_GENERATE_NAME = 58;
 
 /** The `cause` of findings that this node explains. */
@@ -13,7 +14,13 @@ export function nodeCause(name: string): string {
   return `node ${name}`;
 }
 
-/** Decides if a suspected node, scheduler or webhook is the `cause`: one stuck pod does not prove it, but the same error for two owners does. */
+/**
+ * Decides whether a suspected node, scheduler or webhook really is a finding's `cause`.
+ *
+ * One pod that can't start on a node may be the pod's own fault. If another owner's pod fails there with the same
+ * error, we blame the node. Pending findings don't count as evidence. An instance reflects one set of findings, so
+ * build a new one when they change.
+ */
 export class SharedCauses {
   /** The owners by suspect and message. */
   readonly #owners: Map<string, Map<string, Set<string>>> = new Map();
@@ -24,7 +31,7 @@ export class SharedCauses {
       const suspect = suspectedCause(finding);
       if (suspect === undefined || state === "pending") continue;
       const byText = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
-      const owners = getOrCreate(byText, comparableText(finding), () => new Set<string>());
+      const owners = getOrCreate(byText, normalizeText(finding), () => new Set<string>());
       owners.add(`${object.namespace} ${owner.kind} ${owner.name}`);
     }
   }
@@ -41,7 +48,7 @@ export class SharedCauses {
 
   #isCause(suspect: string, finding: Finding): boolean {
     const byText = this.#owners.get(suspect);
-    const agreeing = byText?.get(comparableText(finding))?.size ?? 0;
+    const agreeing = byText?.get(normalizeText(finding))?.size ?? 0;
     // A denial names its webhook, so it needs no second owner. But one webhook may enforce many unrelated rules.
     const isUncontested = finding.reason === "WebhookDenied" && (byText?.size ?? 0) <= 1;
     return agreeing >= MIN_OWNERS || isUncontested;
@@ -53,7 +60,7 @@ function suspectedCause({ node, suspect }: Finding): string | undefined {
 }
 
 /** Returns `sharedText` without the names and IDs that differ by pod. */
-function comparableText({ check, reason, sharedText = "", object }: Finding): string {
+function normalizeText({ check, reason, sharedText = "", object }: Finding): string {
   const general = sharedText.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) =>
     differsByPod(word, object) ? "*" : word,
   );
