@@ -1,3 +1,11 @@
+// The catch-all check for a Job that is stuck at some step, when no more specific check explains why.
+//
+// Suppose that a pod has been in ContainerCreating for 20 minutes, with an error that we've never seen. We can still
+// name the step, say who is responsible for it, and quote the last event. `findStalledPod` does that for a Job with
+// unfinished pods. Otherwise the next move is the Job controller's, which `findStalledJob` covers.
+//
+// A wait is dated by the objects' timestamps where possible. Failing that, it counts from when we first saw the current
+// state, and starts over when that state changes.
 import { oneLine } from "../library/base/index.ts";
 import type { DeepReadonly, Event, Job, Pod } from "../library/kube/index.ts";
 import type { Check } from "./definition.ts";
@@ -39,15 +47,16 @@ import {
   warningAfter,
 } from "../cluster/findings/index.ts";
 
+/** How long a pod may wait at one step before we warn. */
 const POD_STEP_MS = 15 * 60_000;
 
 /** Longer than the Job controller's backoff and the thresholds of the checks that blame it. */
 const JOB_STEP_MS = 30 * 60_000;
 
-/** A gate or `spec.managedBy` leaves the step to a controller whose pace is not known. */
+/** The threshold when a gate or `spec.managedBy` hands the step to a controller whose pace we don't know. */
 const DELEGATED_STEP_MS = 60 * 60_000;
 
-/** Every Job waits briefly at each step, so a shorter wait than these is not even a pending finding. */
+/** Every Job waits briefly at each step, so a wait shorter than these isn't even a pending finding. */
 const POD_PENDING_MS = 10_000;
 const JOB_PENDING_MS = 30_000;
 
@@ -111,13 +120,13 @@ export const noProgress: Check<Job> = {
     const pods = cluster.podsOf(job.metadata.uid);
     const starts = waitsForPods(job, cluster)
       ? waitingPods(pods).map((step) => sinceOfStep(job, step, cluster, now).sinceMs + POD_PENDING_MS)
-      : [pendingFrom(job, stalledJob(job, cluster, now)), inGraceUntil(pods, now) ?? now];
+      : [computePendingTime(job, findStalledJob(job, cluster, now)), inGraceUntil(pods, now) ?? now];
     return starts.filter((at) => at > now).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
   },
   evaluate(job, cluster, now, pending = []) {
-    if (waitsForPods(job, cluster)) return stalledPod(job, cluster, now, pending);
-    const stalled = pending.length > 0 ? undefined : stalledJob(job, cluster, now);
-    return now < pendingFrom(job, stalled) ? undefined : stalled;
+    if (waitsForPods(job, cluster)) return findStalledPod(job, cluster, now, pending);
+    const stalled = pending.length > 0 ? undefined : findStalledJob(job, cluster, now);
+    return now < computePendingTime(job, stalled) ? undefined : stalled;
   },
 };
 
@@ -125,14 +134,17 @@ function waitsForPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   return hasUnfinishedPods(job, cluster) && !isFinishing(job);
 }
 
-function pendingFrom({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
+function computePendingTime({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
   if (!stalled) return Number.POSITIVE_INFINITY;
   const mayBackOff = Boolean(status.failed) || spec.podFailurePolicy !== undefined;
   return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : JOB_PENDING_MS);
 }
 
-/** Reports a pod that waits for a step. Skips pods queued in Kueue, and those of pending findings, whose thresholds may be raised. */
-function stalledPod(
+/**
+ * Reports a pod that is waiting at some step. Skips pods that are queued in Kueue, and pods that another check's
+ * pending finding covers, because the user may have raised that check's threshold.
+ */
+function findStalledPod(
   job: DeepReadonly<Job>,
   cluster: ClusterView,
   now: number,
@@ -142,7 +154,7 @@ function stalledPod(
   const waiting = waitingPods(cluster.podsOf(job.metadata.uid)).filter(
     ({ pod }) => !explained.has(pod) && !hasAdmissionGate(pod),
   );
-  // A gate has a longer threshold, so it must not hide a younger pod.
+  // Prefer a pod without a gate. A gated pod has a longer threshold, and would hide one that is due sooner.
   const first = waiting.find(({ step }) => step !== "ungated") ?? waiting[0];
   const since = first && sinceOfStep(job, first, cluster, now);
   if (!since || now < since.sinceMs + POD_PENDING_MS) return undefined;
@@ -179,7 +191,7 @@ function sinceOfStep(job: DeepReadonly<Job>, { since, step }: WaitingPod, cluste
   return since ?? startedSince(job) ?? cluster.unchangedSince(job, STATE_NAME, step, now);
 }
 
-function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+function findStalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
   const isDone = needsNoMorePods(job);
   if ((job.spec.parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
@@ -191,7 +203,7 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
   if (hasUnreadPods(job, cluster))
     return isExplainedByStatus(job) ? undefined : { ...unreadPods(job), ...observed(), evidence };
   if ((job.status.active || job.status.terminating) && !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
-  const since = lastProgress(job, pods) ?? observed();
+  const since = findLastProgress(job, pods) ?? observed();
   return {
     reason: isDone ? "JobNotFinished" : "PodNotCreated",
     ...since,
@@ -214,8 +226,11 @@ function podCounts({ spec: { completions = 1 }, status }: DeepReadonly<Job>): st
   return `active ${active}, ready ${ready}, succeeded ${succeeded} of ${completions}, failed ${failed}`;
 }
 
-/** Returns when the Job started or its last pod ended. Undefined if a deleted pod or a resume, which have no time, may be later. */
-function lastProgress(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
+/**
+ * Returns when the Job started or its last pod ended. Undefined if a pod's deletion or a resume may have come later,
+ * because we have no time for those.
+ */
+function findLastProgress(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
   const { startTime, succeeded = 0, failed = 0 } = job.status;
   // The status does not count failures that a policy ignores.
   const knowsAllPods = pods.length >= succeeded + failed && (needsNoMorePods(job) || !job.spec.podFailurePolicy);

@@ -1,6 +1,13 @@
-// Which watch events are routine: the steps of a healthy run, and the renewal of a Lease. The sidecar evaluates them up to ten seconds late
-// (jobs/evaluation/holding.ts), so a check that must react to one of these states immediately needs a rule here that rejects it.
-// The rules scan protobuf bytes without decoding them. Their keys are the field numbers of the shapes in library/kube/built-in/.
+// Recognizes routine watch events: the steps of a healthy run, and Lease renewals.
+//
+// A successful Job produces a string of pod and Job events, none of which can raise a finding. The sidecar saves work
+// by evaluating those up to ten seconds late (see jobs/evaluation/holding.ts). Anything else, such as a non-zero exit
+// code, is evaluated at once. So if a check must react immediately to a state that passes as routine, add a rule here
+// that rejects it.
+//
+// The rules scan protobuf bytes without decoding them, and their keys are the field numbers from
+// library/kube/built-in/. A rule returns false to reject the event, and may note what it saw in `found`, which is
+// replaced at the start of each scan.
 import {
   absent,
   type CronJob,
@@ -24,7 +31,7 @@ export interface RoutineEvent extends ScannedEvent {
   readonly holder: string | undefined;
   /** The event has the type MODIFIED. */
   readonly isUpdate: boolean;
-  /** The object is gone, or about to go. */
+  /** The object has been deleted, or is being deleted. */
   readonly isDeletion: boolean;
 }
 
@@ -45,7 +52,7 @@ class ScannedFields implements RoutineEvent {
   hasOwner = false;
   hasFinalizer = false;
   phase: string | undefined = undefined;
-  /** The pod has a node, or the Job counts on a pod. */
+  /** The pod has been scheduled, or the Job has a pod that is active or not counted yet. */
   hasStarted = false;
   isUnready = false;
 }
@@ -81,7 +88,10 @@ const isZero: Rule = () => scanner.value === 0;
 const STARTING = ["ContainerCreating", "PodInitializing"];
 const waiting = scanner.message({ 1: () => scanner.oneOf(STARTING) !== undefined, 2: isZero });
 
-/** The state, the last state and the restart count. `onEnd` gets the time at which the container has succeeded. */
+/**
+ * Accepts a container that is starting, running or has succeeded, and has never restarted. `onEnd` reads the time at
+ * which it succeeded.
+ */
 function containerStatus(onEnd: Rule): Rule {
   const state = scanner.message({ 1: waiting, 3: scanner.message({ 1: isZero, 6: onEnd }) });
   return scanner.message({ 2: state, 3: isZero, 5: isZero });
@@ -164,7 +174,7 @@ function isStepOfJob(isAdded: boolean): boolean {
 
 const cronJob = scanner.message({
   1: metadata,
-  // With a starting deadline, each change of the active runs counts.
+  // With a starting deadline, every change to the active runs matters, so none is routine.
   2: scanner.message({ 2: absent, 4: isZero }),
   3: scanner.message({
     1: note(() => (found.statusDigest += 1)),
@@ -190,7 +200,7 @@ function isRenewal(isAdded: boolean): boolean {
   return isUpdateWithTime(isAdded);
 }
 
-/** By the kind of a built-in type: the rule for its bytes, and the rule for what that has found. */
+/** For each kind, the rule that scans its bytes, and the test that then judges what the scan found. */
 const KINDS: Readonly<Record<string, readonly [Rule, (isAdded: boolean) => boolean]>> = {
   Pod: [pod, isStepOfPod],
   Job: [job, isStepOfJob],
@@ -198,7 +208,7 @@ const KINDS: Readonly<Record<string, readonly [Rule, (isAdded: boolean) => boole
   Lease: [lease, isRenewal],
 };
 
-/** Scans the object of a watch event. Returns undefined for whatever is not known to be routine, also for damaged bytes. */
+/** Scans a watch event's object. Returns undefined unless it's known to be routine, so damaged bytes never are. */
 export function scanRoutineEvent({ kind }: Resource, type: string, object: Span): RoutineEvent | undefined {
   const rules = KINDS[kind];
   if (!rules) return undefined;
@@ -213,8 +223,8 @@ export function scanRoutineEvent({ kind }: Resource, type: string, object: Span)
 }
 
 /**
- * Returns a number that depends only on the status of a Job or a CronJob, and NaN for other types. If an event changes it, then the event is
- * a write of the status, and has left the spec and the metadata alone.
+ * Returns a number that depends only on a Job's or CronJob's status, and NaN for other types. An event that changes it
+ * must be a status write, which leaves the spec and the metadata alone.
  */
 export function statusDigest({ kind }: Resource, object: DeepReadonly<KubeObject>): number {
   if (kind === "CronJob") {

@@ -1,3 +1,9 @@
+// Reports a Job that keeps failing and retrying without reaching its `backoffLimit`.
+//
+// A container that exits with code 1 every minute shows up in one of two ways. With `restartPolicy: OnFailure`, one
+// pod's restart count grows (`findCrashingContainer`). With `Never`, failed pods pile up (`findFailingPods`). We look
+// for both, and report the worse. The first failures only give a pending finding, `Retrying`. A finding ends at its
+// `untilMs`, once the next attempt has run long enough to count as recovered (see `recoveredAt`).
 import { compareText, oneLine } from "../../library/base/index.ts";
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import {
@@ -33,13 +39,16 @@ import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
 /** Up to this many failures or restarts are normal. */
 const MAX_FAILURES = 5;
 
-/** A `backoffLimit` from here on is never reached. */
+/** A `backoffLimit` this high will never be reached in practice. */
 const UNREACHABLE_LIMIT = 1_000_000;
 
-/** The kubelet waits at most five minutes before a restart. After that, the crash no longer explains the container. */
+/**
+ * How long a crash explains a container that isn't running again, unless it's already a loop. The kubelet waits at most
+ * five minutes before a restart, so a longer wait has another cause.
+ */
 const RESTARTED_AFTER_MS = 10 * 60_000;
 
-/** The same work needs the same memory, so fewer restarts prove a loop. */
+/** The same work will need the same memory next time, so it takes fewer OOM kills to prove a loop. */
 const MAX_OOM_KILLS = 2;
 
 const RETRYING: Pick<RawFinding, "reason" | "pendingUntilMs"> = {
@@ -87,26 +96,26 @@ export const crashLoop: Check<Job> = {
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    const finding = worstRetries(job, cluster, now);
+    const finding = chooseWorstRetries(job, cluster, now);
     return finding && { ...finding, ...ownerByPattern(job) };
   },
 };
 
-function worstRetries(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
-  const containerFinding = crashingContainer(job, cluster, now);
+function chooseWorstRetries(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const containerFinding = findCrashingContainer(job, cluster, now);
   if (containerFinding?.reason === "CrashLoop") return containerFinding;
-  const podFinding = failingPods(job, cluster, now);
+  const podFinding = findFailingPods(job, cluster, now);
   if (!podFinding || !containerFinding) return podFinding ?? containerFinding;
   return podFinding.reason !== RETRYING.reason || podFinding.earlyWarning ? podFinding : containerFinding;
 }
 
-function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+function findCrashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const crashing = cluster
     .podsOf(job.metadata.uid)
     .flatMap(restartingContainers)
     .flatMap((run) => {
       const since = run.restarts + Number(!run.previous) > 1 ? podStart(run.pod) : (run.ended ?? podStart(run.pod));
-      return since && now < crashExpiry(run) ? { ...run, ...since } : [];
+      return since && now < computeCrashExpiry(run) ? { ...run, ...since } : [];
     })
     .toSorted(
       (a, b) =>
@@ -126,7 +135,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
   return {
     ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
     ...pickSince(first),
-    untilMs: crashing.reduce((ms, run) => Math.min(ms, crashExpiry(run)), Number.POSITIVE_INFINITY),
+    untilMs: crashing.reduce((ms, run) => Math.min(ms, computeCrashExpiry(run)), Number.POSITIVE_INFINITY),
     message,
     sharedText: `${name} ${what}`,
     ...warnOfRestarts(job, crashing, message),
@@ -140,7 +149,7 @@ function isLoop({ restarts, exit }: RestartingContainer): boolean {
   return restarts > (exit.reason === "OOMKilled" ? MAX_OOM_KILLS : MAX_FAILURES);
 }
 
-function crashExpiry(run: RestartingContainer): number {
+function computeCrashExpiry(run: RestartingContainer): number {
   if (run.recoveredMs !== undefined) return run.recoveredMs;
   return isLoop(run)
     ? Number.POSITIVE_INFINITY
@@ -155,8 +164,8 @@ function restartLine({ pod, container, restarts, exit }: RestartingContainer): s
   return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restarts} restarts, last exit code ${exit.exitCode} ${exit.reason}`;
 }
 
-/** Reports repeated pod failures. Those of one index count by themselves only if the failures of the whole Job look normal. */
-function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+/** Reports repeated pod failures. A single index is only reported if the failures of the Job as a whole look normal. */
+function findFailingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
   const jobFinding = retryFinding(job, retriesOf(job, pods), cluster, now);
   if (jobFinding && (jobFinding.reason !== RETRYING.reason || jobFinding.earlyWarning)) return jobFinding;
@@ -171,7 +180,7 @@ function retryFinding(
   now: number,
 ): RawFinding | undefined {
   const { failed = 0, succeeded = 0 } = job.status;
-  const endless = endlessFailures(job, cluster);
+  const endless = findEndlessFailures(job, cluster);
   const failure = retries && now < retries.untilMs ? describePodFailure(retries.pod, job, cluster) : undefined;
   if (!retries || !failure) return endless;
   const { message: why, ...steps } = failure;
@@ -181,7 +190,7 @@ function retryFinding(
   const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${indexClause}${ignored}: ${why}`;
   return {
     ...steps,
-    ...retryReason(job, retries, endless !== undefined),
+    ...chooseRetryReason(job, retries, endless !== undefined),
     ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
     ...(endless && pickSince(endless)),
     untilMs: retries.untilMs,
@@ -194,14 +203,17 @@ function retryFinding(
   };
 }
 
-function retryReason({ spec }: DeepReadonly<Job>, retries: PodRetries, isEndless: boolean): typeof RETRYING {
+function chooseRetryReason({ spec }: DeepReadonly<Job>, retries: PodRetries, isEndless: boolean): typeof RETRYING {
   const pods = retries.index === undefined ? (spec.parallelism ?? 1) : 1;
   if (!isEndless && retries.failed <= MAX_FAILURES * pods) return RETRYING;
   return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };
 }
 
-/** Reports a failing Job with an unreachable `backoffLimit`. Takes the failures from its status, because the pods may have been deleted. */
-function endlessFailures(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
+/**
+ * Reports a failing Job with an unreachable `backoffLimit`. Counts the failures in its status, because the pods may
+ * have been deleted.
+ */
+function findEndlessFailures(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
   const { backoffLimit = 0, backoffLimitPerIndex } = job.spec;
   const { failed = 0 } = job.status;
   const isEndless = backoffLimit >= UNREACHABLE_LIMIT && backoffLimitPerIndex === undefined;
@@ -217,7 +229,10 @@ function endlessFailures(job: DeepReadonly<Job>, cluster: ClusterView): RawFindi
   };
 }
 
-/** Includes a pod that the status does not count yet, unless it was deleted: that can count as a failure even if it exits with 0. */
+/**
+ * Also counts a successful pod that isn't in the status yet, unless it's being deleted. A deleted pod can count as a
+ * failure even if it exits with 0.
+ */
 function hasSucceededPod(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   const { succeeded = 0, uncountedTerminatedPods: uncounted } = job.status;
   if (succeeded > 0 || (uncounted?.succeeded?.length ?? 0) > 0) return true;

@@ -1,3 +1,8 @@
+// Reports a Job whose pods keep being evicted without that counting as a failure.
+//
+// Suppose that an autoscaler drains a node every 15 minutes, and the Job's `podFailurePolicy` ignores disruptions. An
+// hour-long task then never finishes, and the status shows nothing. So we count eviction events within the last hour,
+// and the finding ends when too few remain in that window.
 import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../library/kube/index.ts";
 import {
   changes,
@@ -19,12 +24,13 @@ import {
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** The API server keeps events for this long by default. */
+/** How far back we count evictions. It's how long the API server keeps events by default. */
 const WINDOW_MS = 60 * 60_000;
 
+/** Evictions per index or parallel pod that make a loop. One or two are normal. */
 const MIN_EVICTIONS = 3;
 
-/** The Job controller has created the first pods by then. */
+/** A pod created later than this after the Job's start is taken for a replacement. */
 const FIRST_PODS_MS = 2 * 60_000;
 
 export const evictionLoop: Check<Job> = {
@@ -45,7 +51,7 @@ export const evictionLoop: Check<Job> = {
   sources: ["https://kubernetes.io/docs/tasks/job/pod-failure-policy/"],
   reasons: { EvictedRepeatedly: "its pods keep being evicted" },
   evaluate(job, cluster, now) {
-    if (now >= replacedMs(job, cluster) + WINDOW_MS) return undefined;
+    if (now >= findLastReplacement(job, cluster) + WINDOW_MS) return undefined;
     const recent = evictionsOf(job, cluster.eventsOfRun(job) ?? [], now - WINDOW_MS);
     const [[index, evictions] = ["", []]] = [...recent].toSorted((a, b) => b[1].length - a[1].length);
     const [latest, oldest] = [evictions[0], evictions.at(-1)];
@@ -64,15 +70,18 @@ export const evictionLoop: Check<Job> = {
           text: "Find out what is evicting the pods.",
           command: kubectl(job)`get events --field-selector reason=${identifier(latest.reason ?? "")}`,
         },
-        protection(job, latest),
+        chooseProtection(job, latest),
         { text: "Save checkpoints, so that a new pod can resume the work." },
       ],
     };
   },
 };
 
-/** Returns a step against more evictions. Karpenter and Cluster Autoscaler spare a running pod as soon as it has their annotation. */
-function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadonly<Event>): NextStep {
+/**
+ * Returns the step that prevents more evictions. Karpenter and Cluster Autoscaler spare a running pod as soon as it has
+ * their annotation.
+ */
+function chooseProtection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadonly<Event>): NextStep {
   const annotation =
     reason === "ScaleDown"
       ? "cluster-autoscaler.kubernetes.io/safe-to-evict=false"
@@ -81,7 +90,7 @@ function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadon
 }
 
 /** Returns when a pod was last stopped or replaced, or -Infinity. Without a recent one, the events are not worth a lookup. */
-function replacedMs(job: DeepReadonly<Job>, cluster: ClusterView): number {
+function findLastReplacement(job: DeepReadonly<Job>, cluster: ClusterView): number {
   const { podFailurePolicy, parallelism = 1, completions = parallelism } = job.spec;
   if (!podFailurePolicy) return Number.NEGATIVE_INFINITY;
   const failure = cluster.lastFailureOf(job.metadata.uid);

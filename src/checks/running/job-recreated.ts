@@ -1,3 +1,8 @@
+// Reports a Job that keeps being deleted and recreated under the same name.
+//
+// If an operator replaces its `migrate` Job every two minutes, each Job looks new and healthy. But events outlive their
+// Job, so we count the other UIDs among the events for that name. The finding ends when a Job completes, or survives
+// for `SURVIVED_MS`.
 import { controllerOf, type DeepReadonly, type Event, type Job, type Pod } from "../../library/kube/index.ts";
 import {
   bySince,
@@ -14,10 +19,10 @@ import {
 import { createdMs, eventsOfName, hasFixedName, lastCrashIn, lastMs } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** Fewer earlier Jobs with the same name may be a user who tries again. */
+/** Fewer earlier Jobs with the same name could just be a user trying again. */
 const MIN_PREDECESSORS = 5;
 
-/** A Job that has lived this long has ended the loop. */
+/** Once a Job has lived this long, we consider the loop over. */
 const SURVIVED_MS = 10 * 60_000;
 
 export const jobRecreated: Check<Job> = {
@@ -39,10 +44,10 @@ export const jobRecreated: Check<Job> = {
   evaluate(job, cluster, now) {
     const untilMs = createdMs(job) + SURVIVED_MS;
     if (!(now < untilMs) || !hasFixedName(job) || !cluster.mayBeRecreated(job)) return undefined;
-    const predecessors = predecessorsOf(job, cluster.eventsOfRun(job) ?? []);
+    const predecessors = findPredecessors(job, cluster.eventsOfRun(job) ?? []);
     const [first] = predecessors;
     if (!first || predecessors.length < MIN_PREDECESSORS) return undefined;
-    const failure = whyFailed(predecessors, cluster.podsOf(job.metadata.uid));
+    const failure = explainFailures(predecessors, cluster.podsOf(job.metadata.uid));
     const { name } = job.metadata;
     const owner = controllerOf(job);
     return {
@@ -66,14 +71,14 @@ export const jobRecreated: Check<Job> = {
   },
 };
 
-/** The start of an earlier Job with the same name, and the reason of its condition Failed. */
+/** When an earlier Job with the same name started, and the reason in its Failed condition. */
 type Predecessor = Since & { readonly failure: string | undefined };
 
-/** The Job controller repeats these reasons of the condition Failed in an event. */
+/** The reasons for a Failed condition, which the Job controller also emits as events. */
 const FAILED = /^(?:BackoffLimitExceeded|DeadlineExceeded|PodFailurePolicy|FailedIndexes|MaxFailedIndexesExceeded)$/;
 
 /** Describes the failures of the earlier Jobs. Undefined unless most of them have failed, which is then why they were replaced. */
-function whyFailed(
+function explainFailures(
   predecessors: readonly Predecessor[],
   pods: readonly DeepReadonly<Pod>[],
 ): Pick<RawFinding, "message" | "next" | "log" | "noLog"> | undefined {
@@ -91,7 +96,7 @@ function whyFailed(
 }
 
 /** Returns the earlier Jobs with the name, since one last completed. The oldest first. */
-function predecessorsOf(job: DeepReadonly<Job>, events: readonly DeepReadonly<Event>[]): readonly Predecessor[] {
+function findPredecessors(job: DeepReadonly<Job>, events: readonly DeepReadonly<Event>[]): readonly Predecessor[] {
   const earlier = eventsOfName(job, events).filter(({ involvedObject }) => involvedObject?.uid !== job.metadata.uid);
   const completedMs = earlier.reduce(
     (ms, event) => (event.reason === "Completed" ? Math.max(ms, lastMs(event)) : ms),

@@ -1,3 +1,8 @@
+// Reports a Job that looks healthy, but has been running much longer than it should.
+//
+// A backup that usually takes ten minutes is reported after thirty. Without an earlier success to compare with, we fall
+// back on fixed limits. That's why three checks here share one id: `longRunning` compares with the history,
+// `longRunningFirstRun` applies the fixed limits, and `longRunningPastThreshold` lets a user set a lower one.
 import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../library/kube/index.ts";
 import {
@@ -24,7 +29,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
+/** How many successes make a reliable history. It's the default `successfulJobsHistoryLimit`. */
 const MIN_RUNS = 3;
 
 /** A Job may run this many times the usual duration. */
@@ -37,7 +42,7 @@ const MIN_WARNING_MS = 15 * 60_000;
 const WIDE_FACTOR = 10;
 const MIN_WIDE_WARNING_MS = 60 * 60_000;
 
-/** The limits without earlier runs. A deployment waits for its hooks. */
+/** The limits when there are no earlier runs. A hook's is shorter, because a deployment is waiting for it. */
 const LIMIT_MS = 12 * 60 * 60_000;
 const HOOK_LIMIT_MS = 60 * 60_000;
 
@@ -79,10 +84,11 @@ export const longRunning: Check<Job> = {
     const since = runningSince(job);
     if (!since) return undefined;
     const byHistory = (): number =>
-      since.sinceMs + (usualDuration(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
+      since.sinceMs + (assessUsualDuration(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
     if (controllerOf(job)) return byHistory();
     if (listKeyOf(job) === undefined) return undefined;
-    // A tool may start thousands of such Jobs. Their changes trigger no evaluation of a healthy one, so compare it once per hour.
+    // A tool may start thousands of ownerless Jobs. When one finishes, its healthy siblings aren't reevaluated, so we
+    // compare each with the history once an hour.
     const hours = Math.max(0, Math.floor((now - since.sinceMs) / MIN_WIDE_WARNING_MS));
     const nextMs = since.sinceMs + (hours + 1) * MIN_WIDE_WARNING_MS;
     return hours === 0 ? nextMs : Math.min(nextMs, byHistory());
@@ -90,7 +96,7 @@ export const longRunning: Check<Job> = {
   evaluate(job, cluster, now) {
     const since = runningSince(job);
     if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_WARNING_MS : MIN_WIDE_WARNING_MS)) return undefined;
-    const history = usualDuration(job, cluster);
+    const history = assessUsualDuration(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
     const { startTime = "", active, ready } = job.status;
     const owner = controllerOf(job);
@@ -120,22 +126,22 @@ export const longRunning: Check<Job> = {
 export const longRunningFirstRun: Check<Job> = {
   ...longRunning,
   startsAt(job, cluster) {
-    const since = withoutProgressSince(job, cluster);
-    return since && since.sinceMs + limitOf(job);
+    const since = findLastProgress(job, cluster);
+    return since && since.sinceMs + chooseLimit(job);
   },
   evaluate(job, cluster, now, pending = []) {
-    const since = withoutProgressSince(job, cluster);
-    if (!since || now - since.sinceMs < limitOf(job) || pending.length > 0) return undefined;
-    return firstRunFinding(job, since, cluster, `has run for over ${formatDuration(limitOf(job))}`);
+    const since = findLastProgress(job, cluster);
+    if (!since || now - since.sinceMs < chooseLimit(job) || pending.length > 0) return undefined;
+    return firstRunFinding(job, since, cluster, `has run for over ${formatDuration(chooseLimit(job))}`);
   },
 };
 
-/** The same, for a threshold of the user that is below the default limit. */
+/** Like `longRunningFirstRun`, for when the user has set a threshold below the default limit. */
 export const longRunningPastThreshold: Check<Job> = {
   ...longRunningFirstRun,
   needsThreshold: () => true,
   evaluate(job, cluster, _now, pending = []) {
-    const since = withoutProgressSince(job, cluster);
+    const since = findLastProgress(job, cluster);
     if (!since || pending.length > 0) return undefined;
     return firstRunFinding(job, since, cluster, "has run longer than its threshold");
   },
@@ -148,13 +154,13 @@ function firstRunFinding(
   hasRun: string,
 ): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
-  if (usualDuration(job, cluster) || pods.some(({ spec }) => spec.activeDeadlineSeconds !== undefined))
+  if (assessUsualDuration(job, cluster) || pods.some(({ spec }) => spec.activeDeadlineSeconds !== undefined))
     return undefined;
   const { startTime = "", active, ready, succeeded = 0 } = job.status;
   return {
     ...(isHook(job) ? { reason: "HookRunsLong" } : { reason: "RunsLong", mayBeHealthy: true }),
     ...since,
-    thresholds: warningAfter(limitOf(job)),
+    thresholds: warningAfter(chooseLimit(job)),
     isNormalAtFirst: true,
     headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
     message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare it with`,
@@ -166,12 +172,15 @@ function firstRunFinding(
   };
 }
 
-function limitOf(job: DeepReadonly<Job>): number {
+function chooseLimit(job: DeepReadonly<Job>): number {
   return isHook(job) ? HOOK_LIMIT_MS : LIMIT_MS;
 }
 
-/** A pod that has succeeded may be deleted, and then its successor shows when that was. */
-function withoutProgressSince(job: DeepReadonly<Job>, cluster: ClusterView): Since | undefined {
+/**
+ * Returns when the Job last made progress: its start, or a pod's success. A successful pod may have been deleted, so
+ * its successor's start counts too.
+ */
+function findLastProgress(job: DeepReadonly<Job>, cluster: ClusterView): Since | undefined {
   const since = runningSince(job);
   if (!since || !job.status.succeeded) return since;
   const pods = cluster.podsOf(job.metadata.uid);
@@ -191,7 +200,7 @@ interface UsualDuration {
 }
 
 /** Returns undefined if no run of the Job's workload has succeeded. */
-function usualDuration(job: DeepReadonly<Job>, cluster: ClusterView): UsualDuration | undefined {
+function assessUsualDuration(job: DeepReadonly<Job>, cluster: ClusterView): UsualDuration | undefined {
   const durations = comparableDurations(job, cluster);
   if (!durations) return undefined;
   const { runs, p95Ms } = durations;

@@ -1,3 +1,8 @@
+// Reports a Job whose status disagrees with its pods, which points at the Job controller.
+//
+// If the only pod succeeded two minutes ago and the status still says `active: 1`, the controller is down or has missed
+// the change. A finished pod tells us when the mismatch began. A deleted one doesn't, so we count from when we first
+// saw the mismatch, and start over whenever the Job is updated.
 import { oneLine, pluralize } from "../../library/base/index.ts";
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
@@ -21,7 +26,10 @@ import {
   type Since,
 } from "../../cluster/findings/index.ts";
 
-/** How long the finding is pending with `spec.manualSelector`: such pods may not be cached, and are listed only once per minute. */
+/**
+ * How long the finding stays pending with `spec.manualSelector`. Such pods may not be cached, and are then only listed
+ * once a minute.
+ */
 const LOOKED_UP_PODS_MS = 5 * 60_000;
 
 export const staleStatus: Check<Job> = {
@@ -54,8 +62,8 @@ export const staleStatus: Check<Job> = {
   evaluate(job, cluster, now) {
     if (isFinishing(job) || !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
     const mismatch =
-      (hasUnfinishedPods(job, cluster) ? undefined : activeMismatch(job, cluster, now)) ??
-      terminatingMismatch(job, cluster, now);
+      (hasUnfinishedPods(job, cluster) ? undefined : checkActive(job, cluster, now)) ??
+      checkTerminating(job, cluster, now);
     if (!mismatch) return undefined;
     const { pods = [], ...finding } = mismatch;
     const { active = 0, succeeded = 0, failed = 0, terminating = 0 } = job.status;
@@ -79,7 +87,7 @@ interface PodCountMismatch extends Since {
   readonly pods?: readonly string[];
 }
 
-function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
+function checkActive(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
   const finished = unnoticedPods(job, cluster).toSorted(byPodName);
   if (finished.length > 0) {
     const since = latestOf(...finished.map(endOf));
@@ -97,7 +105,7 @@ function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: numbe
   };
 }
 
-function terminatingMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
+function checkTerminating(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
   const { terminating = 0 } = job.status;
   if (terminating === 0) return undefined;
   const existing = cluster.podsOf(job.metadata.uid).filter(isTerminating).length;
