@@ -5,7 +5,7 @@ import { pauseAfter } from "../jobs/index.ts";
 import type { Features } from "./reports.ts";
 import { type ChangeOfFinding, changeOfSeverity } from "./transitions.ts";
 
-/** A change of the finding of a controller. */
+/** A change in a controller's finding. */
 export interface ControllerTransition {
   /** RFC 3339 with milliseconds. */
   readonly at: string;
@@ -14,7 +14,13 @@ export interface ControllerTransition {
   readonly controller: ControllerView;
 }
 
-/** Records when findings of controllers are raised, change and clear during a replay. Times are wall time in milliseconds. */
+/**
+ * Records when controllers' findings are raised, change and clear during a replay.
+ *
+ * If an operator stops at 09:00 and recovers at 09:30, we want one `raised` and one `cleared`, however many steps lie
+ * between. So each update compares the findings with those of the previous update, and then replaces them. Times are
+ * wall time in milliseconds.
+ */
 export class ControllerTransitions {
   readonly transitions: ControllerTransition[] = [];
   readonly #features: Features;
@@ -32,7 +38,10 @@ export class ControllerTransitions {
     return this.#open.size > 0;
   }
 
-  /** Calls `update`, but less often the more objects wait for a controller: it reads them all, and the cost must stay linear. */
+  /**
+   * Calls `update`, but less often the more objects are waiting. Each update reads all of them, so the cost of a replay
+   * would otherwise grow faster than the recording.
+   */
   step(now: number): void {
     if (now >= this.#pausedUntil) this.update(now);
   }
@@ -52,14 +61,14 @@ export class ControllerTransitions {
       if (!open.has(name)) this.transitions.push({ at, change: "cleared", controller });
     }
     for (const controller of views) {
-      const change = changeBetween(this.#open.get(controller.name)?.finding, controller.finding);
+      const change = classifyChange(this.#open.get(controller.name)?.finding, controller.finding);
       if (change) this.transitions.push({ at, change, controller });
     }
     this.#open = open;
   }
 }
 
-function changeBetween(
+function classifyChange(
   was: ControllerView["finding"] | undefined,
   is: ControllerView["finding"],
 ): ChangeOfFinding | undefined {

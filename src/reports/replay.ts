@@ -1,3 +1,9 @@
+// Replays a recording through the checks, on the recording's own clock.
+//
+// If a pod became unschedulable at 09:00 and nothing else happened for an hour, no line marks the moment when its
+// finding crossed the threshold. So before applying each line, we step the clock up to it and evaluate whatever comes
+// due on the way. Objects (`#advanceTo`) and controllers (`#checkUntil`) are stepped separately. All evaluation state
+// ends with its recording, so findings start over in each part of a concatenated file.
 import { messageOf, StalewatchError } from "../library/base/index.ts";
 import { resources } from "../library/kube/index.ts";
 import type { ControllersReport, ControllersQuery } from "../controllers/index.ts";
@@ -21,9 +27,14 @@ import { type Reports, type FeatureOptions, Features } from "./reports.ts";
 import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
 
+/** How far the clock moves at a time between lines, unless the caller chooses otherwise. */
 export const DEFAULT_STEP_MS = 10_000;
-/** A recorder writes a line every few minutes. After a longer gap, further steps would only take time. */
+/**
+ * How far into a gap we keep checking controllers. A recorder writes a line every few minutes, so stepping through more
+ * of a gap would only waste time.
+ */
 const MAX_GAP_MS = 3_600_000;
+/** The `limit` of the controllers query, if the options have none. */
 const DEFAULT_LIMIT = 10;
 
 export interface ReplayOptions extends Partial<OwnerOptions>, FeatureOptions, Partial<ControllersQuery> {
@@ -146,7 +157,7 @@ class Replay {
   #startedAt: number | undefined;
   /** When the controllers are checked next. */
   #checkAt: number;
-  /** False until the types are listed that nearly every check reads. */
+  /** False until Jobs and pods, which nearly every check reads, have been listed, or the first step has passed. */
   #isEvaluating = false;
 
   constructor(at: number, options: ReplayOptions, unread: UnreadParts) {
@@ -176,7 +187,7 @@ class Replay {
     const source = this.#source;
     const { snapshot } = source;
     this.#checkUntil(line.at);
-    // Lines with digests do not start the steps, so that findings get the same times as in a release that skips those lines.
+    // Digest lines don't start the steps, so that findings get the same times as in a release that skips them.
     if (!isDigestLine(line)) this.#startedAt ??= line.at;
     this.#advanceTo(line.at);
     const { knownTypes } = snapshot;
@@ -185,7 +196,7 @@ class Replay {
     if (deleted !== undefined) this.#evaluation.forgetNamespace(deleted, source.now());
     if (isDigestLine(line)) return;
     if (this.#isEvaluating) this.#evaluation.apply(changes, source.now());
-    // Until now, the checks did not know whether any object of the type exists.
+    // When a new type appears, reevaluate everything: until now, the checks couldn't tell if any such object exists.
     const isNewType = this.#isEvaluating && snapshot.knownTypes > knownTypes;
     const canStart = !this.#isEvaluating && [resources.jobs, resources.pods].every((type) => snapshot.knows(type));
     if (isNewType || canStart) this.#evaluateAll();
@@ -241,7 +252,7 @@ class Replay {
     this.#checkAt += Math.max(0, Math.ceil((at - this.#checkAt) / stepMs)) * stepMs;
   }
 
-  /** Evaluates what is due before `at`, at the steps. */
+  /** Moves the clock to `at`, stopping to evaluate at each earlier step where something is due. */
   #advanceTo(at: number): void {
     const [source, stepMs, startedAt = at] = [this.#source, this.#stepMs, this.#startedAt];
     if (!this.#isEvaluating && at >= startedAt + stepMs) {
