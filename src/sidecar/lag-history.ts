@@ -4,7 +4,11 @@ import type { CacheView } from "../library/status/index.ts";
 const INTERVAL_MS = 30_000;
 const SAMPLES = 60;
 
-/** Remembers the bounds of each cache's lag for 30 minutes. Misses peaks between two samples, and forgets a cache that disappears. */
+/**
+ * Keeps the last 30 minutes of each cache's lag bounds, so that someone who looks after an incident can still see it.
+ * It takes a sample every 30 seconds, and misses peaks in between. A cache's history is dropped at the first sample
+ * after the cache disappears.
+ */
 export class LagHistory {
   readonly #current: () => readonly CacheView[];
   readonly #clock: Clock;

@@ -24,7 +24,10 @@ import { sidecarInfo } from "./location-metric.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { apiServerUnreachable } from "./outage-metric.ts";
 
-/** If the events of more objects are held, a scrape leaves them all: its time slice would release only a small share. */
+/**
+ * If events are being held for more objects than this, a scrape doesn't release any, because it would only have time
+ * for a small share of them.
+ */
 const MAX_HELD_AT_SCRAPE = 200;
 
 /** All metric families that the sidecar exports. */
@@ -40,9 +43,17 @@ export const catalog: readonly MetricDefinition[] = [
   sidecarInfo,
 ];
 
+/** How often `whenSettled` checks whether everything has been listed and evaluated. */
 const SETTLE_INTERVAL_MS = 25;
 
-/** Watches a cluster and runs all checks on it. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */
+/**
+ * Watches a cluster and runs all checks on it. The sidecar runs it permanently, and `stalewatch lag` and `--watch` run
+ * it for a while.
+ *
+ * This class only wires the parts together. When a pod fails, `source` receives the watch event, the evaluation runs
+ * the checks on its Job, and `features` turns the findings into reports. The constructor collects their background
+ * tasks, and `run` starts and stops them as one.
+ */
 export class ClusterMonitor {
   readonly options: MonitorOptions & typeof defaults;
   readonly source: WatchedSource;
@@ -53,7 +64,7 @@ export class ClusterMonitor {
   readonly #clock: Clock;
   readonly #tasks: readonly SourceTask[];
 
-  /** With `only`, it watches what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
+  /** With `only`, it watches just what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
   constructor(given: MonitorOptions, env: Env, only?: Feature | "lag") {
     const options = (this.options = { ...defaults, ...given });
     this.#clock = env.clock;
@@ -94,7 +105,10 @@ export class ClusterMonitor {
     return unread.list();
   }
 
-  /** A line that only happens to be the last one would mislead, and may be anything. */
+  /**
+   * Returns the masked log line that shows the cause, if any. A line that merely happens to be last would mislead, and
+   * could contain anything.
+   */
   #causeInLog(finding: Finding): string | undefined {
     const line = this.logs?.explain(finding).log?.line;
     return line?.isCause ? masked(line.text) : undefined;

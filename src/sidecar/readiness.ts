@@ -4,12 +4,16 @@ import type { CheckResult, HealthCheck } from "../library/server/index.ts";
 import { type CacheHealth, serverLagOf, staleness, type WatchedSource } from "../cluster/sources/index.ts";
 import type { MonitorOptions } from "./options.ts";
 
-/** After this time, a cache that cannot be listed no longer fails readiness. */
+/** How long after startup an unsynced cache may fail readiness. */
 const SYNC_TIMEOUT_MS = 120_000;
 
 /**
- * Returns the checks of `/readyz`, one per type: its caches have synced, or failed to for two minutes. `?verbose` reports stale caches, but
- * they fail only with `strictReadiness`: an unready sidecar takes the controller in the same pod out of service.
+ * Returns the `/readyz` checks, one per type. Each passes once the type's caches have synced, or two minutes after
+ * startup.
+ *
+ * They're lenient because an unready sidecar takes the controller in its pod out of service. A missing permission to
+ * list Jobs shouldn't do that for good, and neither should a stale cache. So `?verbose` reports both, but staleness
+ * only fails the check with `strictReadiness`.
  */
 export function cacheChecks(source: WatchedSource, options: MonitorOptions, clock: Clock): readonly HealthCheck[] {
   const { watchResources = [], strictReadiness = false } = options;
