@@ -54,7 +54,7 @@ export interface PanelSpec {
   readonly queries: readonly PanelQuery[];
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
   readonly columns?: readonly ColumnSpec[];
-  readonly ranking?: Ranking;
+  readonly ranking?: RowRanking;
   /** A stat without queries of its own counts the rows of a table on the same screen that have at least this rank. */
   readonly counts?: { readonly table: PanelSpec; readonly fromRank: number };
   /** A stat draws its value over the time range. */
@@ -64,7 +64,7 @@ export interface PanelSpec {
 }
 
 /** Reduces the rows of a table to one for each key and cluster, and sorts them by their highest rank. */
-interface Ranking {
+interface RowRanking {
   readonly key: string;
   /** The name of the queries whose values are ranks. A row without a rank isn't shown. */
   readonly rank: string;

@@ -6,9 +6,9 @@ import type { Color, ColumnSpec } from "./panels.ts";
 type Wording = readonly [status: string, why: string];
 type Verdicts = NonNullable<ColumnSpec["verdicts"]>;
 
-export type Severity = "ok" | "info" | "pending" | "warning" | "critical";
+export type StatusSeverity = "ok" | "info" | "pending" | "warning" | "critical";
 
-const COLORS: Readonly<Record<Severity, Color>> = {
+const COLORS: Readonly<Record<StatusSeverity, Color>> = {
   ok: "green",
   info: "blue",
   pending: "yellow",
@@ -49,7 +49,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
 export const ALERT_NAMES: readonly string[] = Object.keys(ALERTS);
 
 /** What only the metrics say. Each has one severity. */
-const OBSERVED: Readonly<Record<string, readonly [Severity, ...Wording]>> = {
+const OBSERVED: Readonly<Record<string, readonly [StatusSeverity, ...Wording]>> = {
   leading: ["ok", "OK", ""],
   running: ["ok", "OK", ""],
   gone: ["info", "Gone", "Its metrics have stopped. Unless you removed it, check its pods."],

@@ -4,7 +4,7 @@
 // row, and the stalled cache has the highest rank, because it is the cause. The alerts are one source among four, so the row is there
 // without any rules.
 import { copyLabel, relabel, withLabel } from "../alerting/index.ts";
-import { FILLER, REASON_FILLER, type Severity } from "./problem-words.ts";
+import { FILLER, REASON_FILLER, type StatusSeverity } from "./problem-words.ts";
 import { ROW } from "./program-names.ts";
 
 /** The rows of problems that belong to no program. */
@@ -12,7 +12,7 @@ export const API_SERVER = "API server";
 export const STALEWATCH = "Stalewatch";
 
 /** The lowest rank of each severity. Within one, causes get up to 99 more, so that they come before their symptoms. */
-export const RANKS: Readonly<Record<Severity, number>> = {
+export const RANKS: Readonly<Record<StatusSeverity, number>> = {
   ok: 0,
   info: 100,
   pending: 200,
@@ -21,7 +21,7 @@ export const RANKS: Readonly<Record<Severity, number>> = {
 };
 
 /** Turns series into candidates for a row's status. */
-export function candidate(severity: Severity, precedence: number, problem: string, series: string): string {
+export function candidate(severity: StatusSeverity, precedence: number, problem: string, series: string): string {
   return withLabel("status", `${severity}:${problem}`, `0 * (${series}) + ${RANKS[severity] + precedence}`);
 }
 

@@ -11,7 +11,7 @@ import {
   STALE_INFO,
 } from "../alerting/index.ts";
 import { CONTROLLER, PROCESS } from "./panels.ts";
-import type { Severity } from "./problem-words.ts";
+import type { StatusSeverity } from "./problem-words.ts";
 import { MEMORY, programIds, seenWithin, withProgramId, withWorkload } from "./program-names.ts";
 import { candidate, highest } from "./program-status.ts";
 import { BACKLOG, SELECTED_QUEUE } from "./queues.ts";
@@ -32,7 +32,7 @@ function seenProcesses(window: string): string {
 }
 
 /** A program is as healthy as its healthiest process, so it gets the first state that fits any of them. */
-const STATES: readonly (readonly [severity: Severity, problem: string, processes: string])[] = [
+const STATES: readonly (readonly [severity: StatusSeverity, problem: string, processes: string])[] = [
   ["ok", "leading", `${LEASES} == 1 unless on (${INSTANCE}) (${CRASHING})`],
   ["ok", "running", `(${QUEUES} or ${INFO}) unless on (${INSTANCE}) (${LEASES} or ${CRASHING})`],
   ["critical", "crashing", CRASHING],

@@ -41,7 +41,7 @@ export interface RankedRows {
   readonly nameAfter: (field: string) => string;
 }
 
-/** Returns the transformations that turn the results of a table's queries into its rows. See `Ranking`. */
+/** Returns the transformations that turn the results of a table's queries into its rows. See `RowRanking`. */
 export function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
   if (!spec.ranking) return { steps: mergedRows(spec), rankField: "", nameAfter: (field) => field };
   const { key, rank, name, ofHighest, linkDefaults } = spec.ranking;

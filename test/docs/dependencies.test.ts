@@ -13,7 +13,7 @@ test("SECURITY.md says what each direct dependency is for", () => {
 });
 
 test("the direct dependencies are the packages that the library imports", () => {
-  const files = globSync("src/{runtime,testing}/**/*.ts", { exclude: ["**/browser/**", "**/bundle-page.ts"] }); // not in the package
+  const files = globSync("src/{library,testing}/**/*.ts", { exclude: ["**/browser/**", "**/bundle-page.ts"] }); // not in the package
   const imports = files.flatMap((file) => [
     ...read(file).matchAll(/(?:^import [^"\n]*|^\} from |import\()"((?:@[\w-]+\/)?[\w-]+)["/]/gm),
   ]);
