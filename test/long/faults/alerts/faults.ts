@@ -97,7 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /Cache lagging \| Firing \| kube-controller-manager \| pods /,
+  shows: /kube-controller-manager .*Cache lagging \| pods: /,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /Cache \w+ \| Firing \| kube-controller-manager \| pods /,
+  shows: /kube-controller-manager .*Cache \w+ \| pods: /,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };
@@ -115,7 +115,7 @@ const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
   text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
-  shows: /Lease \| kube-controller-manager .*Target down \| /s,
+  shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*(No leader|Down) \| /,
   async inject({ cluster, controllerManager }) {
     await controllerManager.kill();
     // Shortens the lease like all other durations. A running leader could not keep one that is so short.

@@ -133,7 +133,7 @@ export async function firstRows(prometheus: Prometheus, cluster?: string): Promi
   const lines: string[] = [];
   for (const { title, panels } of dashboards) {
     lines.push(title);
-    for (const panel of panels.filter(({ type }) => type !== "row")) {
+    for (const panel of panelsOf({ panels: panels.filter(({ type }) => type !== "row") })) {
       const rows = (await computePanel(panel, ask)).slice(0, VISIBLE_ROWS).map(lineOf);
       if (panel.type === "stat") lines.push(`  ${panel.title}: ${rows.join(", ")}`);
       else lines.push(`  ${panel.title}`, ...rows.map((row) => `    ${row}`));
