@@ -5,7 +5,12 @@ import type { Digest, ReportedError } from "./digest.ts";
 import { failureMessage, quotable } from "./failure-message.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
-// Reads the JSON of one object by the conventions of most operators: whether it is reconciled, paused, failing or in progress.
+// Reads an object of an unknown type by the conventions that most operators follow: is it reconciled, paused, failing
+// or in progress?
+//
+// Suppose that a Widget has generation 5, `status.observedGeneration: 4` and `spec.suspend: true`. We know nothing
+// about Widgets, but can still tell that the change is unhandled, and that this is intended. These are guesses from
+// field names, so a profile can override them. Each function looks at one object, and remembers nothing.
 
 const GENERATION = /^(?:last)?(?:observed|reconciled|handled|synced|applied|processed)Generation$/i;
 /** How many levels below `status` are searched, as for `parents[].conditions[].observedGeneration`. */
@@ -18,7 +23,7 @@ export function observedGenerationIn(json: Json): number | undefined {
   const isGeneration = (value: number): boolean => value > 0 && value <= generation;
   const status = mapIn(json, "status");
   const own = [status, ...recordsIn(status["conditions"])].flatMap((part) => generationsIn(part, 1));
-  // Deeper ones may be those of other objects.
+  // Search deeper only as a fallback, because a nested generation may belong to another object.
   const seen = (own.length > 0 ? own : generationsIn(status, MAX_GENERATION_DEPTH)).filter(isGeneration);
   return seen.length > 0 ? seen.reduce((a, b) => Math.max(a, b)) : undefined;
 }
@@ -30,6 +35,7 @@ function generationsIn(value: unknown, depth: number): readonly number[] {
   );
 }
 
+/** Values that a CustomResourceDefinition typically sets as defaults, so they don't prove that a controller has run. */
 const DEFAULT_TEXT = /^(?:|0|-1|false|new|pending|unknown)$/i;
 
 /** Whether the status has more than the defaults that a CustomResourceDefinition can set. */
@@ -62,7 +68,7 @@ function hasPauseSwitch(map: Json): boolean {
   return Object.keys(map).some((key) => map[key] === true && isPauseKey(key));
 }
 
-/** An annotation or label of another domain stops another program. */
+/** Whether a label or an annotation pauses the object. One from another domain is meant for another controller. */
 function hasPauseMark(json: Json, domain: string): boolean {
   const metadata = mapIn(json, "metadata");
   const marks = Object.entries({ ...mapIn(metadata, "labels"), ...mapIn(metadata, "annotations") });
@@ -80,7 +86,9 @@ function isPauseCondition(condition: ParsedCondition): boolean {
     : condition.status === "True" && saysPaused(condition.type);
 }
 
+/** Condition types for which False means that something is wrong. */
 const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded)$/;
+/** Condition types, reasons and phases that mean work in progress. */
 const AT_WORK =
   /^(?:in.?progress|pending|(?:apply|creat|delet|deploy|initiali[sz]|install|issu|process|progress|provision|reconcil|restor|start|sync|terminat|updat|upgrad)ing)$/i;
 
@@ -103,7 +111,7 @@ function isUnhealthy({ type, status }: ParsedCondition): boolean {
 /** Names the work that the controller says it is doing, such as `Reconciling=True`. `at` is when that began, if the object says so. */
 export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs"> | undefined {
   const conditions = conditionsIn(json);
-  // Some controllers only append conditions.
+  // Some controllers only ever append conditions, so ignore work that began before the object last became ready.
   const readyAt = conditions.findLast(({ type, status }) => status === "True" && /^ready$/i.test(type))?.at ?? 0;
   const condition = conditions.find(({ type, status, reason, at }) => {
     if (status !== "True") return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
@@ -136,10 +144,16 @@ export function reportedErrorIn(json: Json): ReportedError | undefined {
   return structuredClone({ condition: nameOfCondition(found), message: quotable(found.message), at: found.at });
 }
 
-/** Parts of a message that report no error, whatever their words: `error-pages`, `shop/retry`, `0 failed` or `errors: 0`. */
+/**
+ * Matches parts of a message that sound like an error but aren't, such as `error-pages`, `shop/retry`, `0 failed` or
+ * `errors: 0`.
+ */
 const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
 
-/** The message of the condition or the field that makes an object failing. The last status write dates one that has no time. */
+/**
+ * Returns the message that explains why an object is failing, and when the failure began. If no condition has a time,
+ * we use the last status write.
+ */
 export function failureIn(
   json: Json,
   digest: Digest,
@@ -177,7 +191,10 @@ export function isFinishedIn(json: Json): boolean {
   return conditionsIn(json).some((condition) => condition.status === "True" && ENDED.test(condition.type));
 }
 
-/** A phase or a condition such as `Failed` is final for a backup or a migration, but a database may have it while its controller keeps trying. */
+/**
+ * Whether the failure may be final. `Failed` is the end for a backup or a migration, but a database may show it while
+ * its controller keeps trying.
+ */
 function mayHaveEndedIn(json: Json): boolean {
   const conditions = conditionsIn(json);
   const isUnsuccessful = conditions.some(({ type, status }) =>
@@ -237,7 +254,10 @@ export function downSinceIn(json: Json, statusWrittenAt: number | undefined): nu
   return unavailable?.at ?? statusWrittenAt;
 }
 
-/** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */
+/**
+ * Returns the project that an API group belongs to, such as `upbound.io` for `s3.aws.upbound.io`. Many Kubernetes
+ * projects share `k8s.io` and `x-k8s.io`, so those keep one more label.
+ */
 export function domainOf(group: string): string {
   const labels = group.split(".");
   return labels.slice(["k8s", "x-k8s"].includes(labels.at(-2) ?? "") ? -3 : -2).join(".");

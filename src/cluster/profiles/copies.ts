@@ -1,8 +1,14 @@
+// Finds status fields that mirror a spec field of the same name, such as `spec.version` and `status.version`.
+//
+// For a type without `observedGeneration`, such a copy may be the only sign that a change was handled. We only record
+// which fields match, never their values. rules/outdated-copy.ts decides what a mismatch means.
 import { isRecord, type Json } from "../../library/base/index.ts";
 import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
 import type { CopiedFields } from "./digest.ts";
 
+/** The most fields to compare per object. Their names are kept in its digest. */
 const MAX_FIELDS = 4;
+/** How many levels of a map are compared. Deeper maps count as equal. */
 const MAX_DEPTH = 3;
 
 /** Finds the fields in which the status repeats the spec, or fails to. Ignores numbers and booleans, which differ for other reasons. */
@@ -18,7 +24,7 @@ export function copiesIn(json: Json): CopiedFields | undefined {
   return { ...(equal.length > 0 && { equal }), ...(differing.length > 0 && { differing }) };
 }
 
-/** A status may add fields, or make a version more exact. */
+/** Whether the status value mirrors the spec value. It may add fields, or refine a version from `1.2` to `1.2.7`. */
 function repeats(copy: unknown, original: unknown, depth: number): boolean {
   if (typeof original === "string")
     return typeof copy === "string" && (copy === original || extendsText(copy, original));

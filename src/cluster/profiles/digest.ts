@@ -3,8 +3,12 @@ import type { DatedRefusal } from "./refusal.ts";
 import type { LatestWrites } from "./writes.ts";
 
 /**
- * All that Stalewatch keeps of an object to check its controller. Of the spec, it has only a hash, counts, durations, a kind, the names
- * of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds.
+ * Everything that Stalewatch keeps about an object in order to check its controller. For a Certificate, that might be
+ * "generation 5 wanted, 4 handled, spec last written at 09:00".
+ *
+ * From the spec, it only keeps a hash, counts, durations, a kind, field names, and a workload's ServiceAccount,
+ * selector and watched namespaces. Digests are written to recordings, so a new field must be optional. Times are wall
+ * time in milliseconds.
  */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
@@ -26,7 +30,7 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly replicas: number | undefined;
   /** Why a field of the profile cannot be read. */
   readonly problem: string | undefined;
-  // Recordings of earlier releases lack the other fields.
+  // The remaining fields are optional, because recordings from earlier releases don't have them.
   readonly work?: WorkInProgress | undefined;
   /** An unhandled request for a reconcile, such as an annotation. It was made by `at`, if that is known. */
   readonly request?: { readonly at: number | undefined } | undefined;
@@ -39,7 +43,7 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly downSince?: number | undefined;
   /** Set only for a Deployment, StatefulSet or DaemonSet, which may run a controller. */
   readonly workload?: WorkloadFacts | undefined;
-  /** The API server has refused a request of its controller, as a condition says. */
+  /** A request by its controller that the API server refused, according to one of the object's conditions. */
   readonly refusal?: DatedRefusal;
   readonly lastRun?: LastRun;
   readonly copies?: CopiedFields;
@@ -59,7 +63,7 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly failureHashes?: readonly string[];
   /** The latest time at which `failure` can have begun. Missing if the object has ended, or is unready without an error. */
   readonly failedAt?: number;
-  /** The status does not say whether the failure has ended a run, or is a state from which the object can recover. */
+  /** Set if the status doesn't say whether the failure is final, or one from which the object can recover. */
   readonly mayHaveEnded?: boolean;
   /** Only for a custom object that runs once, like a Job: its status says that it has ended. */
   readonly isFinished?: boolean;

@@ -1,3 +1,7 @@
+// Guesses from field names when a controller last did its periodic work on an object, and how often it should.
+//
+// Suppose that an object has `spec.pollInterval: 5m` and `status.lastPollTime`. If that time stops advancing, the
+// controller may have dropped its requeue. This file finds the pair, and rules/stale-time.ts judges it.
 import { isRecord, type Json } from "../../library/base/index.ts";
 import { millisecondsOf, timestampMs, wordSet, splitWords } from "../expressions/index.ts";
 import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
@@ -6,17 +10,18 @@ import type { LastRun } from "./digest.ts";
 const RENEWALS = wordSet("renew renewal renewed");
 const RUNS = wordSet(`poll polled polling refresh refreshed scan scanned check checked fetch fetched sync synced
   reconcile reconciled reconciliation heartbeat probe`);
+/** Words that rule out a field, because it isn't updated on every run, as with `lastSuccessfulSync`. */
 const NOT_EACH_RUN = wordSet("next failed failure error handled requested successful success");
 const INTERVAL_WORDS = wordSet("interval period frequency");
 const LIFETIME_WORDS = wordSet("duration ttl");
-/** A larger number is a Unix time in seconds. */
+/** A number between this and ten times this is read as a Unix time in seconds (from September 2001 on). */
 const MIN_UNIX_SECONDS = 1e9;
 
 /** Finds the latest time of repeated work in a status, such as `lastPollTime`, if the object also has its interval or lifetime. */
 export function lastRunIn(json: Json): LastRun | undefined {
   const status = mapIn(json, "status");
   const runs = Object.entries(status).flatMap(([key, value]) => {
-    const at = timeOf(value);
+    const at = parseRunTime(value);
     const words = at === undefined ? [] : splitWords(key);
     const isLifetime = words.some((word) => RENEWALS.has(word));
     if (at === undefined || words.some((word) => NOT_EACH_RUN.has(word))) return [];
@@ -27,7 +32,7 @@ export function lastRunIn(json: Json): LastRun | undefined {
   return runs.toSorted((a, b) => b.at - a.at)[0];
 }
 
-function timeOf(value: unknown): number | undefined {
+function parseRunTime(value: unknown): number | undefined {
   if (typeof value === "number")
     return value > MIN_UNIX_SECONDS && value < 10 * MIN_UNIX_SECONDS ? value * 1_000 : undefined;
   const ms = typeof value === "string" && /^\d{4}-/.test(value) ? timestampMs(value) : undefined;

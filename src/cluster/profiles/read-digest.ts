@@ -1,3 +1,9 @@
+// Compiles a profile into a function that reduces an object to its digest (see digest.ts).
+//
+// Suppose that a profile only says where the controller acknowledges a generation. We then read just that field, and
+// don't guess whether a reconciled object is paused or failing. If a profile doesn't say how the controller reacts at
+// all, conventions.ts fills in the gaps. The paths are parsed once per type, because the reader runs on every watch
+// event.
 import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../library/base/index.ts";
 import { isOfKubernetes, type ObjectMeta } from "../../library/kube/index.ts";
@@ -100,7 +106,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
   };
 }
 
-/** Whether the profile does not say how objects show a reaction, so the conventions apply. */
+/** Whether the conventions apply, because the profile doesn't say how to tell that an object was reconciled. */
 export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): boolean {
   return (acknowledges ?? handledSpec ?? reconciled) === undefined;
 }
@@ -125,7 +131,10 @@ function stateReader(profile: Profile, group: string): StateReader {
 
 type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
 
-/** Takes a status write as the reaction if a type lacks the subresource: each write raises the generation, so the observed one lags. */
+/**
+ * Treats a status write as the acknowledgement if the type has no status subresource. Writing the status then raises
+ * the generation too, so `observedGeneration` would always look one behind.
+ */
 function withStatusAsReaction(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
   if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
   const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
@@ -161,6 +170,9 @@ function assumedReader({ group }: Profile): (json: Json, writes: LatestWrites) =
 
 type WantedAndHandled = (json: Json) => readonly [Digest["wanted"], Digest["handled"]];
 
+/**
+ * For controllers such as Kopf, which store a copy of the last handled spec instead of a generation. Compares hashes.
+ */
 function copyReader(handledSpec: string): WantedAndHandled {
   const copy = parsePath(handledSpec);
   // The copy of an object without a spec has none either.
@@ -172,7 +184,7 @@ function generationReader({ acknowledges = [] }: Profile): WantedAndHandled {
   const paths = acknowledges.map((text) => parsePath(text));
   if (paths.length === 0) return () => [undefined, undefined];
   return (json) => {
-    // Flux has the default -1.
+    // Flux defaults `observedGeneration` to -1, which means that nothing has been handled yet.
     const seen = paths
       .flatMap((path) => path(json))
       .map((value) => Number.parseInt(scalarText(value) ?? "", 10))
@@ -198,7 +210,7 @@ function deletionReader({ finalizers = [], fieldSelector }: Profile): (json: Jso
     // With a field selector, an object may leave the watch before its deletion ends.
     if (deletion.deletedAt === undefined || fieldSelector !== undefined) return deletion;
     const others = names.filter((name) => name !== "foregroundDeletion" && name !== "orphan");
-    // A namespace has its own in the spec.
+    // A Namespace keeps its own finalizers in the spec.
     const finalizer = own ?? others[0] ?? names[0] ?? scalarText(asArray(isRecord(spec) && spec["finalizers"])[0]);
     const isGarbage = names.length > 0 && others.length === 0 && own === undefined;
     return { ...deletion, finalizer: finalizer?.slice(0, MAX_NAME_LENGTH), isGarbage };
@@ -278,7 +290,7 @@ function pickLabels(labels: ObjectMeta["labels"], keys: readonly string[]): Obje
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }
 
-/** Ignores the order of keys. */
+/** Returns a short hash that doesn't depend on the order of keys. */
 function hashOf(value: unknown): string {
   const text = JSON.stringify(checkDepth(value, "a field of its profile"), (_, part: unknown) =>
     isRecord(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => compareText(a, b))) : part,

@@ -1,3 +1,8 @@
+// Recognizes an API server error in free text, such as a condition's message, an Event or a log line.
+//
+// Suppose that an operator logs `User "system:serviceaccount:shop:operator" cannot list resource "jobs" in API group
+// "batch"`. We extract the account, the verb and the resource, which is enough to say which permission is missing. The
+// text may contain secrets, so we only keep the parts that match the pattern of a name.
 import { omitUndefined } from "../../library/base/index.ts";
 
 /** Why the API server has rejected a request of a controller: RBAC, admission, a broken webhook, or a type that it does not serve. */
@@ -42,6 +47,7 @@ export interface UnservedType {
 /** `at` is wall time in milliseconds. */
 export type DatedRefusal = ApiRefusal & { readonly at?: number | undefined };
 
+/** Only this many characters of a message are searched, which bounds the time that the patterns can take. */
 const MAX_SEARCHED = 4_000;
 const NAME = "[a-z0-9][a-z0-9.-]{0,252}";
 
@@ -57,10 +63,14 @@ const SERVICE = /https:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63})\.svc\b/;
 const UNREACHABLE =
   /connection refused|no endpoints available|not found|deadline exceeded|timeout exceeded|no route to host/i;
 const NO_RESOURCE = new RegExp(`could not find the requested resource \\([a-z]+ ([a-z0-9]{1,63})\\.(${NAME})[ )]`);
-/** The clients for Java and Python quote the URL. That of a collection has no name at its end. */
+/**
+ * The Java and Python clients quote the URL. A 404 for a collection, with no object name, means that the type is
+ * missing.
+ */
 export const COLLECTION_NOT_FOUND: RegExp = new RegExp(
   `/apis/(?<group>${NAME})/v\\w{1,20}/(?:namespaces/${NAME}/)?(?<name>[a-z0-9]{1,63})(?:\\?\\S{0,500})?\\.? (?:Message: (?:Not Found|404)|-> APINotFoundError)`,
 );
+/** Matches the structured log line with the reason `not_found`, which lists the missing types in `resources`. */
 const OF_LIBRARY = new RegExp(
   `"resources":\\["([a-z0-9]{1,63})\\.v\\w{1,20}\\.(${NAME})"[^\\]]*\\],"reason":"not_found"`,
 );
@@ -75,7 +85,7 @@ export function refusalIn(message: string): ApiRefusal | undefined {
 
 function forbiddenIn(text: string): RbacDenial | undefined {
   const [, accountNamespace, account, verb = "", resource, group = "", namespace] = FORBIDDEN.exec(text) ?? [];
-  // A controller works without its Events.
+  // A controller still works if it can't write Events, so that denial explains nothing.
   if (resource === undefined || (resource === "events" && verb !== "list" && verb !== "watch")) return undefined;
   const request = { verb, resource, group, ...omitUndefined({ namespace }) };
   return { cause: "forbidden", account: `${accountNamespace}/${account}`, ...request };
@@ -94,10 +104,10 @@ function failedWebhookIn(text: string): FailedWebhook | undefined {
   const [, name, namespace] = SERVICE.exec(rest) ?? [];
   const service = name === undefined ? undefined : `${namespace}/${name}`;
   const webhook = match[1] ?? `conversion.${match[2]}`;
-  return { cause: "webhook-failed", webhook, ...omitUndefined({ service, problem: problemOfWebhook(rest) }) };
+  return { cause: "webhook-failed", webhook, ...omitUndefined({ service, problem: classifyWebhookError(rest) }) };
 }
 
-function problemOfWebhook(text: string): FailedWebhook["problem"] {
+function classifyWebhookError(text: string): FailedWebhook["problem"] {
   if (text.includes("x509: certificate has expired")) return "expired";
   if (text.includes("x509: ")) return "certificate";
   return UNREACHABLE.test(text) ? "unreachable" : undefined;

@@ -1,14 +1,21 @@
+// Chooses the next steps when the API server rejects a Job's pod, so that the pod never exists.
+//
+// Suppose that a Job's `FailedCreate` event says "failed calling webhook". `rejectedBy` tells us who rejected the pod,
+// and the rest of the message narrows down the advice: renew a certificate after an x509 error, or else check the
+// endpoints of the webhook's Service.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { readQuota, rejectedBy, requiredResources, violations } from "../job/rejected-pods.ts";
 import { changeTemplate, inNamespace, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
 
-/** Returns the next steps for a pod that the API server rejects. `message` is that of the Job's `FailedCreate` event. */
+/**
+ * Returns the next steps for a pod that the API server rejects. `message` comes from the Job's `FailedCreate` event.
+ */
 export function admissionSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const { by, name, words } = rejectedBy(message);
   const { namespace = "" } = (subject.pod ?? subject.job).metadata;
   switch (by) {
     case "quota":
-      return [quotaStep(subject, namespace, name, words)];
+      return [chooseQuotaStep(subject, namespace, name, words)];
     case "serviceAccount":
       return [
         {
@@ -17,7 +24,7 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
         },
       ];
     case "webhookFailed":
-      return [failedWebhookStep(message)];
+      return [chooseWebhookStep(message)];
     case "webhookDenied":
       return [changeTemplate(subject, "Fix what the webhook rejects"), WEBHOOKS];
     case "policy":
@@ -60,16 +67,22 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
   }
 }
 
-function quotaStep(subject: PodOrJob, namespace: string, quota: string, words: string): NextStep {
+function chooseQuotaStep(subject: PodOrJob, namespace: string, quota: string, words: string): NextStep {
   const required = requiredResources(words);
   if (required) return changeContainers(subject, `Set ${quoted(required)}`, words);
   return { ...readQuota(namespace, quota), ...(words.includes("to match these scopes") && { text: ADD_SCOPE }) };
 }
 
-/** Finds containers as Pod Security and a quota name them: `containers "a", "b" must set`, and `must specify limits.cpu for: a,b`. */
+/**
+ * Matches the container names in a Pod Security message (`containers "a", "b" must set`) or in a quota message (`must
+ * specify limits.cpu for: a,b`).
+ */
 const CONTAINERS = /containers? ((?:"[\w-]+"(?:, )?)+)| for: ([\w,-]+)/g;
 
-/** Names the containers to change. Pod Security and quotas see the pod after webhooks have added containers that its template lacks. */
+/**
+ * Returns a step that names the containers to change. Pod Security and quotas see the pod after mutating webhooks have
+ * run, so they may complain about an injected container that isn't in the template.
+ */
 function changeContainers(subject: PodOrJob, change: string, words: string): NextStep {
   const names = [
     ...new Set([...words.matchAll(CONTAINERS)].flatMap(([, a, b]) => (a ?? b ?? "").match(/[\w-]+/g) ?? [])),
@@ -90,6 +103,7 @@ function createClass(kind: string, name: string): readonly NextStep[] {
   return [{ text, command: shell`kubectl get ${`${kind.toLowerCase()}es`}` }];
 }
 
+/** Rules for the remaining "forbidden" messages. The first match wins. */
 const FORBIDDEN: readonly MessageRule[] = [
   [/no PriorityClass with name (\S+) was found/, (_, name) => createClass("PriorityClass", name)],
   [/RuntimeClass "([^"]+)" not found/, (_, name) => createClass("RuntimeClass", name)],
@@ -129,8 +143,11 @@ const WEBHOOKS: NextStep = {
   command: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o yaml",
 };
 
-/** The event contains the URL of the webhook, with its Service if that runs in the cluster. */
-function failedWebhookStep(message: string): NextStep {
+/**
+ * Picks the advice for a webhook that can't be called. If it runs in the cluster, the URL in the event names its
+ * Service.
+ */
+function chooseWebhookStep(message: string): NextStep {
   if (message.includes("x509:")) {
     return { ...WEBHOOKS, text: "Renew the webhook's certificate, or correct the caBundle in its configuration." };
   }

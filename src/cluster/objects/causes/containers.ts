@@ -1,4 +1,8 @@
-// Next steps for a container or a sandbox that the kubelet cannot create, chosen by its message. In each list, the first match counts.
+// Chooses the next steps for a container or a pod sandbox that the kubelet can't create.
+//
+// The kubelet uses the same few reasons for many different problems, so we match its message. For example,
+// "runAsNonRoot and image will run as root" leads to the advice to set runAsUser. In each list, the first match wins,
+// so put a specific pattern before a general one.
 import type { DeepReadonly, Pod } from "../../../library/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
@@ -19,7 +23,10 @@ function securityContext(subject: PodOrJob, change: string): readonly NextStep[]
   return [printSpec(subject, text, "securityContext", "containers[*].securityContext")];
 }
 
-/** Matches a start that failed for the pod's memory limit. The sandbox counts toward that limit, so this is not the node's fault. */
+/**
+ * Matches a start that failed because the pod's memory limit is too low. The sandbox counts toward that limit, so this
+ * isn't the node's fault.
+ */
 export const MEMORY_TOO_LOW: RegExp =
   /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
 
@@ -28,7 +35,10 @@ export function raiseMemory(subject: PodOrJob): readonly NextStep[] {
   return [printSpec(subject, text, "containers[*].resources")];
 }
 
-/** Returns a memory limit with the unit `m`, or of less than a megabyte. No pod starts with it, whichever step reports that. */
+/**
+ * Returns a memory limit that no pod can start with: one in millibytes (`500m` instead of `500Mi`), or a bare number
+ * below a megabyte. It explains a failed start, whichever step reported the failure.
+ */
 export function uselessMemoryLimit({ pod }: PodOrJob): string | undefined {
   const limits = pod?.spec.containers?.flatMap(({ resources }) => resources?.limits?.["memory"] ?? []);
   return limits?.find((limit) => /^(?:\d{1,9}m|\d{1,6})$/.test(limit) && limit !== "0");
@@ -42,6 +52,7 @@ export function isNodeBusy(message: string): boolean {
   return NODE_IS_BUSY.test(message);
 }
 
+/** Errors from the container runtime, which can affect both containers and sandboxes. */
 const RUNTIME_ERRORS: readonly MessageRule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free up disk space on the node.")]],

@@ -1,4 +1,7 @@
 // Classifies the error of a failed image pull, and chooses the next steps for it.
+//
+// The kubelet reports ImagePullBackOff for a mistyped tag, a missing pull secret and a rate limit alike. Only the text
+// from the registry or the container runtime tells them apart, so we match it against `PROBLEMS`.
 import { type Finding, type NextStep, quoted } from "../../findings/index.ts";
 import {
   atOrigin,
@@ -27,7 +30,10 @@ function pullSecret(subject: PodOrJob): NextStep {
   };
 }
 
-/** Known pull errors. The first match counts. `why` is shown in place of the registry's message, and `detail` goes into the finding. */
+/**
+ * Known pull errors. The first match wins, so the order matters: "does not exist or may require" must come before the
+ * general "access denied". `why` is shown instead of the registry's message, and `detail` goes into the finding.
+ */
 const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Finding["detail"]])[] = [
   [
     /pull QPS exceeded/i,
@@ -120,7 +126,10 @@ export function pullProblem(error: string): string | undefined {
   return PROBLEMS.find(([pattern]) => pattern.test(withoutNames(error)))?.[2];
 }
 
-/** Matches errors about the manifest. Any later "not found" is about a layer or the node's own store, and not a missing image. */
+/**
+ * Matches errors from before the layers are downloaded. After that, "not found" refers to a layer or to the node's own
+ * store, and doesn't mean that the image is missing.
+ */
 const BEFORE_LAYERS = /manifest|name unknown|failed to resolve|^: not found$/i;
 
 export function pullDetail(error: string): Finding["detail"] {
@@ -140,7 +149,10 @@ export function checkImage(subject: PodOrJob): NextStep {
   return image(subject, "Check that the image exists, and that the pod is allowed to pull it.");
 }
 
-/** Removes what must not decide the match: image names and URL queries, which may contain any word, and the responses of mirrors. */
+/**
+ * Removes the parts of an error that could cause a false match: image names, URL queries and the responses of mirrors.
+ * An image called `signature-service`, for example, must not look like a signature error.
+ */
 function withoutNames(error: string): string {
   return error
     .replace(/\(Mirrors also failed: \[.*\]\): /s, "")

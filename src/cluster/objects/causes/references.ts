@@ -36,7 +36,10 @@ type MissingObject = Readonly<Record<"type" | "name", string>>;
 export const LACKS_OBJECT = "The pod needs an object that does not exist";
 
 const NOT_FOUND = /\b([a-z][a-z\d.-]{2,200}) \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/i;
-/** Objects that no pod chooses. `container` to `link` are not API types, and node agents read their own settings from a `default`. */
+/**
+ * Matches "not found" errors that the pod's author can't fix. A pod doesn't choose its node or its Lease, the words
+ * from `container` to `link` aren't API types, and an object named `default` usually holds a node agent's own settings.
+ */
 const NOT_OF_POD =
   /^(?:\w*nodes?|pods?|namespaces?|leases?|services?|volumeattachments?|container|sandbox|file|image|key|link)(?:\.\S+)? \\?"|"default\\?"/i;
 

@@ -1,13 +1,17 @@
+// Building blocks for the rules in this folder, which turn a Kubernetes error message into next steps.
+//
+// The same advice has to work with or without a pod. While the pod exists, "check the memory limit" prints the pod's
+// spec. If it was deleted or never created, the command prints the Job's template instead.
 import { controllerOf, type DeepReadonly, type Job, type Pod, resources } from "../../../library/kube/index.ts";
 import { kubectl, type NextStep, printObject, shell, showEvents } from "../../findings/index.ts";
 import { isDeleting } from "../job/job.ts";
 
-/** What a message of Kubernetes is about: a pod that exists, or else its Job. */
+/** What a Kubernetes message is about: the pod if it exists, and otherwise its Job. */
 export type PodOrJob =
   | { readonly pod: DeepReadonly<Pod>; readonly job?: undefined }
   | { readonly job: DeepReadonly<Job>; readonly pod?: undefined };
 
-/** What the user has created: a Job, or a pod that belongs to none, such as one of Tekton or Airflow. */
+/** Returns what the user has to recreate: the Job, or the pod itself if it has no Job, as with Tekton or Airflow. */
 export function unitOf({ pod }: PodOrJob): "Job" | "pod" {
   return pod && controllerOf(pod)?.kind !== resources.jobs.kind ? "pod" : "Job";
 }
@@ -17,7 +21,10 @@ export function atOrigin(subject: PodOrJob): string {
   return `where the ${unitOf(subject)} is defined`;
 }
 
-/** A pattern for a message of Kubernetes, and the next steps for it. `names` are the groups of the pattern, and not safe to print. */
+/**
+ * A pattern for a Kubernetes message, and the next steps for it. `names` are the capture groups that matched. They come
+ * from the cluster, so quote them before you print them.
+ */
 export type MessageRule = readonly [
   pattern: RegExp,
   steps: (subject: PodOrJob, ...names: string[]) => readonly NextStep[],
@@ -41,11 +48,14 @@ export function inNamespace({ pod, job }: PodOrJob): typeof shell {
   return kubectl(pod ?? job);
 }
 
-/** Fields that the API server sets, or that the message has shown to exist. */
+/** Fields whose output is never empty, because the API server sets them or the message proves that they exist. */
 const ALWAYS_SET =
   /^(?:volumes|securityContext|serviceAccountName|initContainers|topologySpreadConstraints|containers\[\*\]\.(?:image|resources|ports|volumeMounts))$/;
 
-/** A step that prints fields of the pod's spec, or of the template if the pod is gone. A Job that its TTL has removed has neither. */
+/**
+ * Returns a step that prints fields from the pod's spec, or from the Job's template if the pod is gone. If the Job is
+ * being deleted too, there's nothing left to print, so the step has no command.
+ */
 export function printSpec({ pod, job }: PodOrJob, text: string, ...fields: readonly string[]): NextStep {
   if (job && isDeleting(job)) return { text };
   const paths = fields.map((field) => `{.spec${pod ? "" : ".template.spec"}.${field}}`).join("");
@@ -65,7 +75,9 @@ export function changeTemplate(subject: PodOrJob, change: string): NextStep {
   return isDeleting(job) ? { text } : printObject("job", job, text);
 }
 
-/** A step for what must be done on the pod's node. No object shows that, so its command prints the kubelet's warning. */
+/**
+ * Returns a step for a fix on the node itself. kubectl can't show such a problem, so it prints the kubelet's warning.
+ */
 export function onNode({ pod, job }: PodOrJob, text: string): NextStep {
   if (pod) return showEvents(pod, pod.metadata.name, text);
   return { text, command: kubectl(job)`get events --field-selector type=Warning` };

@@ -1,4 +1,9 @@
-// Next steps for a pod that fits no node, from the scheduler's message. That message counts each node once, for its first obstacle.
+// Chooses the next steps for a pod that doesn't fit on any node, based on the scheduler's message.
+//
+// Take "0/5 nodes are available: 3 node(s) had untolerated taint {gpu: true}, 2 Insufficient memory". The scheduler
+// counts each node once, under the first filter that it failed. The two nodes that got as far as the memory check are
+// probably the ones that the pod is meant for, so we suggest requesting less memory first, and tolerating the taint
+// last.
 import { compareText } from "../../../library/base/index.ts";
 import type { DeepReadonly, Event } from "../../../library/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
@@ -31,8 +36,9 @@ function requests(subject: PodOrJob, text: string): readonly NextStep[] {
 }
 
 /**
- * The scheduler tests taints and labels first, then resources, volumes and other pods. The nodes that fail last are those that
- * the pod is meant for, so their obstacle comes first.
+ * Known obstacles, in the order of their advice. The scheduler checks taints and labels first, then resources, volumes
+ * and other pods. The nodes that get furthest are the ones that the pod is meant for, so this list runs roughly in
+ * reverse.
  */
 const OBSTACLES: readonly MessageRule[] = [
   [
@@ -156,11 +162,14 @@ const OBSTACLES: readonly MessageRule[] = [
 const SELECTOR =
   /node affinity\/selector|enforced node affinity|affinity terms conflict|match node selector|satisfy plugin\(s\) \[NodeAffinity|requested (?:node|host) ?name/;
 
-/** Taints that a pod should rarely tolerate: those of the control plane, and those for the state of a node, which `OBSTACLES` covers. */
+/**
+ * Taints that a pod should rarely tolerate: control plane taints, and those that report a node's state, which
+ * `OBSTACLES` covers.
+ */
 const OTHER_TAINT =
   /^(?:node-role\.kubernetes\.io\/(?:control-plane|master)$|node\.(?:cloudprovider\.)?kubernetes\.io\/)/;
 
-/** Events of Cluster Autoscaler and Karpenter if they would add a node, but cannot. */
+/** What Cluster Autoscaler and Karpenter report when they want to add a node, but can't. */
 const AUTOSCALERS: readonly MessageRule[] = [
   [
     /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
@@ -202,7 +211,10 @@ const HIDDEN_TAINTS = "untolerated taint(s)";
 /** Taints are looked up only if all nodes fit into one page of a list. */
 const MAX_NODES = 500;
 
-/** Adds the taints of the nodes to the scheduler's message, if they may be what keeps the pod off. May need a lookup. */
+/**
+ * Fills in the taint names that newer schedulers leave out of their message. That requires listing the nodes, so we
+ * only do it if no other obstacle explains the problem.
+ */
 export function withTaints(message: string, cluster: Pick<ClusterView, "nodes">): string {
   const count = Number(/^0\/(\d+) nodes/.exec(message)?.[1]);
   const hasOtherObstacle = OBSTACLES.some(([pattern]) => pattern.test(message));
@@ -215,6 +227,10 @@ export function withTaints(message: string, cluster: Pick<ClusterView, "nodes">)
   return named === "" ? message : message.replace(HIDDEN_TAINTS, () => `untolerated ${named}`);
 }
 
+/**
+ * Returns every step for the most relevant obstacle, one for each of the others, and then those for taints and
+ * selectors. A problem with a PersistentVolumeClaim replaces all of that.
+ */
 export function schedulingSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const why = message.replace(NO_VICTIMS, "");
   const claimSteps = stepsByRules(CLAIMS, why, subject);
@@ -226,13 +242,18 @@ export function schedulingSteps(message: string, subject: PodOrJob): readonly Ne
   const steps = [
     ...first,
     ...others.flatMap((more) => more.slice(0, 1)),
-    ...placementSteps(why, subject, first.length > 0),
+    ...choosePlacementSteps(why, subject, first.length > 0),
   ];
   return steps.length > 0 ? steps : requests(subject, "Compare the pod's requirements with the nodes.");
 }
 
-/** Steps for taints and selectors. A node with a taint is not tested for its labels, so it may be the one that the selector means. */
-function placementSteps(why: string, subject: PodOrJob, isExplained: boolean): readonly NextStep[] {
+/**
+ * Returns the steps for taints and node selectors. `isExplained` means that another obstacle has already matched.
+ *
+ * The scheduler doesn't check the labels of a node whose taint rules it out. So if the message mentions both, the
+ * tainted node may be the very one that the selector asks for.
+ */
+function choosePlacementSteps(why: string, subject: PodOrJob, isExplained: boolean): readonly NextStep[] {
   const all = [...why.matchAll(/taint \{([^:}\s]+)/g)].map(([, key = ""]) => key);
   const own = all.filter((key) => !OTHER_TAINT.test(key));
   const hasSelector = SELECTOR.test(why);

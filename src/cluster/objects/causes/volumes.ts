@@ -1,4 +1,7 @@
-// Next steps for a volume that cannot be bound, attached or mounted, chosen by the message. In each list, the first match counts.
+// Chooses the next steps for a volume that can't be bound, attached or mounted.
+//
+// A FailedMount event can mean anything from a missing Secret to an unreachable NFS server, so we match its message. In
+// each list, the first match wins. That's why the catch-all rules for attach and CSI errors come last.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
 import {
@@ -54,6 +57,7 @@ export const CLAIMS: readonly MessageRule[] = [
   ],
 ];
 
+/** How secret stores say that access was denied. AADSTS is the prefix of Microsoft Entra's error codes. */
 const DENIED = /denied|forbidden|unauthori[sz]ed|not authorized|\b40[13]\b|IAM role|identity not found|AADSTS/i;
 
 function volume(subject: PodOrJob, text: string): NextStep {
@@ -169,6 +173,7 @@ export const VOLUMES: readonly MessageRule[] = [
   ],
 ];
 
+/** Returns general advice for a volume, for use when no rule matches the message. */
 export function checkVolume(message: string, subject: PodOrJob): NextStep {
   const [, one, several] = /volume "([^"]+)"|unmounted volumes=\[([^\]]+)\]/.exec(message) ?? [];
   const name = quoted(one ?? several);

@@ -1,3 +1,8 @@
+// Reads a custom resource that controls Jobs, whatever its schema. The owner rules say where to look.
+//
+// Suppose that an operator runs one Job for each Terraform apply, and reports the result in a Ready condition. This
+// file reduces that status to a phase, such as `progressing`, and finds the object's Jobs, so that the checks can
+// compare the two.
 import { compareText, isRecord, oneLine } from "../../../library/base/index.ts";
 import {
   type Condition,
@@ -31,7 +36,7 @@ const PAUSED = "spec.paused";
 export function ownerResource(rules: OwnerRules): Resource<OwnerObject> {
   const paths = [...[CONDITIONS, OBSERVED_GENERATION, PAUSED].map(ownerPath), ...pathsOf(rules)];
   const read = (json: unknown): OwnerObject => {
-    // An object on which a path throws is undecodable, so that no path throws in a check.
+    // Try every path now. If one throws, the object counts as undecodable, instead of breaking a check later.
     for (const path of paths) path(json);
     return checkDepth(project(json, { keep: paths.map((path) => enclosingField(path, json)) }), "it");
   };
@@ -90,13 +95,13 @@ export function phaseOf(object: DeepReadonly<OwnerObject>, rules: OwnerRules): O
   if (ready) {
     const { type, status, reason = "" } = ready;
     const text = `${type}=${status}${reason ? ` (${reason})` : ""}`;
-    return { phase: status === "True" ? "ready" : phaseNamed(reason, rules), text, since: conditionSince(ready) };
+    return { phase: status === "True" ? "ready" : classifyPhase(reason, rules), text, since: conditionSince(ready) };
   }
   const phase = ownerText(object, rules.phase);
-  return phase === undefined ? undefined : { phase: phaseNamed(phase, rules), text: phase, since: undefined };
+  return phase === undefined ? undefined : { phase: classifyPhase(phase, rules), text: phase, since: undefined };
 }
 
-function phaseNamed(word: string, { working }: OwnerRules): OwnerPhase["phase"] {
+function classifyPhase(word: string, { working }: OwnerRules): OwnerPhase["phase"] {
   if (working.includes(word)) return "progressing";
   return /fail|error/i.test(word) ? "failed" : "other";
 }
@@ -129,7 +134,7 @@ export function ownerEvents(object: DeepReadonly<OwnerObject>, { resource }: Own
   return readEvents(resource.kind, object, resource.resource);
 }
 
-/** Maximum length of a label's value. Controllers hash longer names, so their Jobs are found by owner reference only. */
+/** The longest valid label value. Controllers hash longer names, so we can only find those Jobs by owner reference. */
 const MAX_LABEL_LENGTH = 63;
 
 /** Returns the owner's Jobs, the newest first. Undefined if they are not known. */

@@ -1,4 +1,8 @@
-// Explains how a container ended. `classifyExit` picks a row of `ENDS`, which has the sentence, the next steps and whether a log helps.
+// Explains how a container ended.
+//
+// An exit code alone is ambiguous. 137 can mean that the container ran out of memory, that the kubelet killed it after
+// a failed liveness probe, or that the kubelet lost track of it. `classifyExit` uses the reason and the pod's events to
+// pick a row of `ENDS`, which has the sentence, the next steps and whether the log is worth reading.
 import type { ContainerStatus, DeepReadonly, Pod, PodContainer } from "../../../library/kube/index.ts";
 import { CONTAINERS } from "../causes/containers.ts";
 import { atOrigin, type PodOrJob, stepsByRules } from "../causes/rule.ts";
@@ -18,7 +22,9 @@ import { gistOf } from "./events.ts";
 import { containerOf } from "./pod.ts";
 import { fatalCheckIn, podTimeline, whyKilled, whyNotStarted } from "./timeline.ts";
 
-/** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
+/**
+ * What exit codes conventionally mean. A process that is killed by a signal exits with 128 plus the signal's number.
+ */
 const EXIT_CODES: Readonly<Record<number, string>> = {
   126: "command is not executable",
   127: "command not found",
@@ -43,7 +49,9 @@ interface ExitHandling {
   readonly log: "explains" | "unfinished" | NoLog;
 }
 
-/** The kubelet makes up the exit code for the first three, and containerd for `lost-by-runtime`. */
+/**
+ * The kinds of exit. The kubelet makes up the exit code of the first three, and containerd that of `lost-by-runtime`.
+ */
 const ENDS = {
   "not-started": {
     describe({ exitCode = 0, startError = "" }, words) {
@@ -88,7 +96,10 @@ const ENDS = {
 const FIND_RESTART_RULE =
   "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
 
-/** The kind of exit for a reason of the kubelet. A rule with the action `RestartAllContainers` may have matched for another container. */
+/**
+ * Maps the kubelet's reason to a kind of exit. With `RestartingAllContainers`, the restart rule may have matched a
+ * different container.
+ */
 const KINDS: ReadonlyMap<string, ExitKind> = new Map([
   ["StartError", "not-started"],
   ["ContainerCannotRun", "not-started"],
@@ -102,7 +113,7 @@ function classifyExit(exit: ContainerExit, words: string = ""): ExitKind {
   const known = KINDS.get(reason);
   if (known) return known;
   if (reason === "Unknown" && exitCode === 255) return "lost-by-runtime";
-  // A process that handles SIGTERM chooses its exit code.
+  // A process that handles SIGTERM picks its own exit code, so with a probe, any code may be the result of a kill.
   if ((isSignaled(exit) || isProbed) && fatalCheckIn(words) !== undefined) return "failed-check";
   return isSignaled(exit) ? "signaled" : "exited";
 }
@@ -124,13 +135,14 @@ export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Termina
   };
 }
 
-/** After a resize, the spec has what was asked for, and the status what is in force. */
+/** Prefers the limit in the status: after an in-place resize, the spec only shows what was requested. */
 function memoryLimitOf(pod: DeepReadonly<Pod>, container: string): string | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const status = [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container);
   return (status?.resources ?? containerOf(pod, container)?.resources)?.limits?.["memory"];
 }
 
+/** Whether the container has a probe or a hook that makes the kubelet kill it on failure. */
 function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<PodContainer>): boolean {
   return (livenessProbe ?? startupProbe ?? lifecycle?.postStart) !== undefined;
 }
@@ -149,7 +161,7 @@ function limitClause({ memoryLimit }: ContainerExit): string {
   return memoryLimit === undefined ? "" : ` with a limit of ${memoryLimit}`;
 }
 
-/** As runc and crun report it. */
+/** Matches the errors of runc and crun for a missing executable. */
 const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)|executable file `([^`]+)` not found/;
 
 /** Returns the command that an image lacks, if the error of the container runtime is about that. */
@@ -158,7 +170,7 @@ export function missingExecutableIn(error: string): string | undefined {
   return runcFile ?? crunFile;
 }
 
-/** Each layer of the container runtime says that it has failed, before the innermost says why. */
+/** Matches the "failed to …" prefixes that each layer of the container runtime puts before the actual cause. */
 const LAYERS = /^.*(?:unable to start container process|starting container process caused|OCI runtime \w+ failed):? /;
 
 function startProblem(error: string): string {
@@ -182,7 +194,7 @@ export function exitEventMessage(
   const timeline = podTimeline(pod, cluster.eventsAbout(pod));
   if (hasNeverRun(exit)) return whyNotStarted(timeline, container)?.message;
   const kill = whyKilled(timeline, container);
-  // Any other code may be the container's own, so the kill must belong to this run.
+  // Without a signal's exit code, the container may have failed by itself, so ignore a kill from an earlier run.
   return kill && (isSignaled(exit) || kill.atMs >= (exit.startedMs ?? 0)) ? kill.message : undefined;
 }
 

@@ -1,3 +1,7 @@
+// Helpers for reading a pod's events: when a lookup is worthwhile, and whether they show slow but normal progress.
+//
+// Suppose that a pod has been unschedulable for ten minutes, but Cluster Autoscaler has announced a node for it. That
+// isn't a problem yet, so the finding stays pending until `SLOW_WORK_MS` after the first announcement.
 import { compareText } from "../../../library/base/index.ts";
 import type { DeepReadonly, Event } from "../../../library/kube/index.ts";
 import { firstSeen, lastSeen, quoted, type RawFinding } from "../../findings/index.ts";
@@ -8,12 +12,12 @@ export type EventList = readonly DeepReadonly<Event>[];
 /** Events expire after an hour by default, and after three in some distributions. Older ones are not worth a lookup. */
 export const MAX_EVENTS_AGE_MS: number = 3 * 60 * 60_000;
 
-/** Most pods take a step within this time, so their events are not worth a lookup before. */
+/** Most pods make progress within this time, so we don't spend an API call on their events any earlier. */
 const WATCHED_LOOKUP_MS = 30_000;
 /** The delay for a single evaluation is shorter: a user is waiting for the cause, and the lookup is not repeated. */
 const SINGLE_LOOKUP_MS = 10_000;
 
-/** When to read the events of a pod that has waited since this wall time. */
+/** Returns when to read the events of a pod that has been waiting since `sinceMs` (wall time). */
 export function lookupFrom(sinceMs: number, { isOnce }: Pick<ClusterView, "isOnce">): number {
   return sinceMs + (isOnce ? SINGLE_LOOKUP_MS : WATCHED_LOOKUP_MS);
 }
@@ -24,13 +28,13 @@ export const SLOW_WORK_MS: number = 45 * 60_000;
 /** Time to start a container after its image is pulled. */
 const AFTER_PULL_MS = 5 * 60_000;
 
-/** The clock of a node may be ahead by this much. An event from further in the future proves no progress. */
+/** How far ahead a node's clock may be. An event that's further in the future doesn't count as progress. */
 const MAX_SKEW_MS = 5 * 60_000;
 
 /** Reasons with which Cluster Autoscaler and Karpenter announce a node. */
 const NODE_ANNOUNCED: ReadonlySet<string | undefined> = new Set(["TriggeredScaleUp", "Nominated"]);
 
-/** Sorts events, with those without a time last. */
+/** Sorts events from newest to oldest, with undated ones last. */
 export function latestFirst(a: DeepReadonly<Event>, b: DeepReadonly<Event>): number {
   return (
     lastMs(b) - lastMs(a) ||
@@ -47,7 +51,7 @@ export function lastMs(event: DeepReadonly<Event>): number {
   return lastSeen(event)?.sinceMs ?? 0;
 }
 
-/** Returns a message without what changes with every attempt or says nothing. Safe to print. */
+/** Strips boilerplate from a message, along with the ids and paths that change on every attempt. Safe to print. */
 export function gistOf(message = ""): string {
   return quoted(
     message
@@ -68,16 +72,18 @@ type SlowWork = Pick<RawFinding, "pendingUntilMs" | "untilMs">;
 export function announcedNode(events: EventList, now: number): SlowWork {
   const announcements = events.filter(({ reason }) => NODE_ANNOUNCED.has(reason));
   const starts = announcements.flatMap((event) => firstSeen(event)?.sinceMs ?? []);
-  return starts.length > 0 ? slowWork(Math.min(...starts), SLOW_WORK_MS, now) : {};
+  return starts.length > 0 ? allowSlowWork(Math.min(...starts), SLOW_WORK_MS, now) : {};
 }
 
-/** Allows time for an image that the kubelet pulls, or has just pulled. `pull` is the event of a pull that has not ended. */
+/**
+ * Allows time for an image that the kubelet is pulling or has just pulled. `pull` is the event of an unfinished pull.
+ */
 export function imagePullWork(pull: DeepReadonly<Event> | undefined, events: EventList, now: number): SlowWork {
   const pulled = events.filter(({ reason }) => reason === "Pulled");
   const starts = (pull ? [pull] : pulled).flatMap((event) => firstSeen(event)?.sinceMs ?? []);
-  return starts.length > 0 ? slowWork(Math.max(...starts), pull ? SLOW_WORK_MS : AFTER_PULL_MS, now) : {};
+  return starts.length > 0 ? allowSlowWork(Math.max(...starts), pull ? SLOW_WORK_MS : AFTER_PULL_MS, now) : {};
 }
 
-function slowWork(startMs: number, ms: number, now: number): SlowWork {
+function allowSlowWork(startMs: number, ms: number, now: number): SlowWork {
   return startMs - MAX_SKEW_MS > now ? { untilMs: startMs - MAX_SKEW_MS } : { pendingUntilMs: startMs + ms };
 }

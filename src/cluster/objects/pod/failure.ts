@@ -1,3 +1,8 @@
+// Finds the failure that explains why a pod, or a group of pods, failed.
+//
+// Usually that's the latest one. But suppose that one worker of a training Job crashes, and the others exit seconds
+// later because they've lost their peer. Then the first crash is the cause, and its log is the one to read. The same
+// goes for the containers within a pod.
 import { compareText } from "../../../library/base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../../library/kube/index.ts";
 import { quoted, sinceOf } from "../../findings/index.ts";
@@ -12,7 +17,8 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const hasFailed = phase === "Failed" || containerStatuses.some(hasExited) || initContainerStatuses.some(hasExited);
   if (phase === "Succeeded" || !hasFailed) return undefined;
-  // Sidecar containers cannot fail a pod, and are killed at its end. The first container to fail often makes the others fail.
+  // Skip native sidecars, which can't fail a pod and are killed when it ends. Of the rest, take the first to fail,
+  // because it often brings down the others.
   const [container] = [...initContainerStatuses.filter(({ name }) => !isNativeSidecar(pod, name)), ...containerStatuses]
     .flatMap((status) => containerFailure(status, pod) ?? [])
     .toSorted((a, b) => removedLast(a, b) || a.atMs - b.atMs || compareText(a.name, b.name));
@@ -27,10 +33,15 @@ export function removedLast(a: ContainerExit, b: ContainerExit): number {
   return Number(isRemovedByRule(a)) - Number(isRemovedByRule(b));
 }
 
-/** Pods that work together fail within this time after the first of them. */
+/**
+ * If a pod fails within this time after one that ran alongside it, we assume that the first failure caused the second.
+ */
 const FOLLOWS_WITHIN_MS = 60_000;
 
-/** Returns the later failure, unless the earlier one may have caused it. For the same failure of the same pod, returns `b`. */
+/**
+ * Returns the later failure, unless the earlier one probably caused it. An OOM kill or an eviction always counts as a
+ * cause of its own. If both are the same failure of the same pod, returns `b`.
+ */
 export function decisiveFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
   if (!a || !b) return a ?? b;
   const [earlier, later] = (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? [b, a] : [a, b];
@@ -55,7 +66,7 @@ function containerFailure(
   { name, state, lastState }: DeepReadonly<ContainerStatus>,
   pod: DeepReadonly<Pod>,
 ): ContainerFailure | undefined {
-  // A container that has to stop may exit with any code.
+  // A container that was told to stop may exit with any code, so look at its previous run instead.
   const wasStopped = endedAfterDeletion(state, pod);
   const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
   if (!ended?.exitCode) return undefined;
@@ -74,7 +85,8 @@ function containerFailure(
 
 function endedAfterDeletion(state: DeepReadonly<ContainerStatus>["state"], { metadata }: DeepReadonly<Pod>): boolean {
   const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = metadata;
-  // The kubelet's final deletion, with a grace period of 0, changes deletionTimestamp.
+  // The kubelet's final delete has a grace period of 0 and overwrites deletionTimestamp, so the times can't be
+  // compared.
   if (metadata.deletionGracePeriodSeconds === 0 && isSignaled(state?.terminated ?? {})) return true;
   return (
     Date.parse(state?.terminated?.finishedAt ?? "") >=

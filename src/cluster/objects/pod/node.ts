@@ -1,4 +1,8 @@
-// Finds out whether the node of a pod is alive: from the Node, or else from its Lease, or else from the pod's own status.
+// Works out whether a pod's node is alive.
+//
+// Suppose that a deleted pod won't terminate. If its node is down, that's the cause. We may not have permission to read
+// Nodes, so we fall back on the node's Lease, and then on the marks that the node controller leaves in the pod's own
+// status. Only the Node itself can prove that it's ready.
 import { oneLine } from "../../../library/base/index.ts";
 import { type Condition, type DeepReadonly, type Pod, resources } from "../../../library/kube/index.ts";
 import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
@@ -11,14 +15,18 @@ export interface NodeState {
   readonly name: string;
   /** Completes "node worker-3 …", such as "does not exist". Undefined if the node is ready. */
   readonly problem: string | undefined;
-  /** Its last heartbeat, or else since when it has had the problem. */
+  /** The node's last heartbeat or, if that's unknown, when the problem began. */
   readonly since?: Since | undefined;
 }
 
-/** A kubelet renews its Lease every ten seconds, and the node controller gives up on it after less than this. */
+/** A kubelet renews its Lease every ten seconds. After this long, the node controller has given up on it too. */
 export const NODE_SILENT_MS: number = 60_000;
 
-/** Looks up the state of the pod's node. Undefined if it has none, or if that is unknown. The pod has looked wrong since `signMs`. */
+/**
+ * Looks up the state of the pod's node. Returns undefined if the pod has no node, or its state is unknown.
+ *
+ * `signMs` is when the pod first looked wrong. The Lease only counts as evidence if its renewals stopped before that.
+ */
 export function nodeOf(
   pod: DeepReadonly<Pod>,
   cluster: ClusterView,
@@ -39,7 +47,7 @@ export function nodeOf(
     const problem = `is unreachable: it has not renewed its Lease since ${rfc3339(heartbeat.sinceMs)}`;
     return { name, problem, since: heartbeat };
   }
-  const problem = renewed ? undefined : problemInPod(pod);
+  const problem = renewed ? undefined : inferProblemFromPod(pod);
   return problem === undefined ? undefined : { name, problem };
 }
 
@@ -53,9 +61,10 @@ function notReady(name: string, ready: DeepReadonly<Condition> | undefined, hear
   return { name, problem: `has Ready=${oneLine(ready?.status ?? "absent")}`, since };
 }
 
-function problemInPod(pod: DeepReadonly<Pod>): string | undefined {
+function inferProblemFromPod(pod: DeepReadonly<Pod>): string | undefined {
   if (hasLostNode(pod)) return "does not respond";
-  // A user may set such a taint too. But only the node controller makes a pod unready while its containers are ready.
+  // A user can set such a taint too, but only the node controller marks a pod as unready while its containers are
+  // ready.
   return isEvictedByTaint(pod) && isMarkedNotReady(pod)
     ? "is not ready: the taint manager has deleted the pod"
     : undefined;

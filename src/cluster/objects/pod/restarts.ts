@@ -1,3 +1,8 @@
+// Finds the containers that are crashing and being restarted.
+//
+// A container that crashes after 20 minutes of work is Running most of the time, so its current state proves little. It
+// stays on the list while its last run is a failure, and `recoveredMs` tells the caller when the current run will have
+// lasted long enough to count as a recovery.
 import { type ContainerStatus, type DeepReadonly, isFinishedPod, type Pod } from "../../../library/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import type { ContainerExit } from "../cluster/cluster-view.ts";
@@ -16,7 +21,10 @@ export interface RestartingContainer extends FailedRun {
 /** The kubelet resets the restart backoff of a container that has run for ten minutes. */
 const RECOVERED_AFTER_MS = 10 * 60_000;
 
-/** Returns when a run that began at `startedMs` counts as recovered: after ten minutes, and after twice the length of the failed run. */
+/**
+ * Returns when a run that began at `startedMs` counts as recovered: after ten minutes or twice the length of the failed
+ * run, whichever is longer.
+ */
 export function recoveredAt(
   startedMs: number,
   failed: Pick<ContainerExit, "startedMs">,

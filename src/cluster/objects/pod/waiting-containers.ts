@@ -10,7 +10,7 @@ export interface WaitingContainer extends Since {
   readonly image: string;
   /** The reason to report. */
   readonly reason: string;
-  /** The reason and the message in the container's status. The message is whole, and not safe to print. */
+  /** The reason and the message from the container's status. The message is unshortened, and not safe to print. */
   readonly waitingReason: string;
   readonly message: string;
 }
@@ -35,7 +35,7 @@ function waitingIn(pod: DeepReadonly<Pod>, reasons: Readonly<Record<string, stri
   return [...initContainerStatuses, ...containerStatuses].flatMap((status) => {
     const waitingReason = status.state?.waiting?.reason ?? "";
     const reason = Object.hasOwn(reasons, waitingReason) ? reasons[waitingReason] : undefined;
-    const since = reason === undefined ? undefined : earliestStart(pod, status);
+    const since = reason === undefined ? undefined : estimateWaitStart(pod, status);
     if (reason === undefined || !since) return [];
     return {
       pod,
@@ -50,10 +50,10 @@ function waitingIn(pod: DeepReadonly<Pod>, reasons: Readonly<Record<string, stri
 }
 
 /**
- * The API has no time for a waiting container. It cannot have waited since before the pod started, the init containers completed or its
- * own last run terminated.
+ * Estimates when the container began to wait, because the API doesn't record that. It can't have been before the pod
+ * started, before the init containers completed, or before its own last run ended.
  */
-function earliestStart(pod: DeepReadonly<Pod>, { lastState }: DeepReadonly<ContainerStatus>): Since | undefined {
+function estimateWaitStart(pod: DeepReadonly<Pod>, { lastState }: DeepReadonly<ContainerStatus>): Since | undefined {
   const { initContainerStatuses = [] } = pod.status;
   const ended = [...initContainerStatuses.map(({ state }) => state?.terminated), lastState?.terminated];
   return latestOf(

@@ -1,3 +1,8 @@
+// Works out which step of its life a pod is waiting for, and since when.
+//
+// Suppose that a pod was scheduled at 09:00, and its init container finished at 09:20, but the main container hasn't
+// started. It's waiting for `started`, and has been since 09:20. Each step restarts the clock, so a pod that's slow but
+// making progress doesn't look stuck. Nothing is remembered: all times come from the pod itself.
 import { compareText } from "../../../library/base/index.ts";
 import {
   type Condition,
@@ -17,13 +22,13 @@ export type AwaitedStep = "ungated" | "scheduled" | "reported" | "sandbox" | "in
 export interface WaitingPod {
   readonly pod: DeepReadonly<Pod>;
   readonly step: AwaitedStep;
-  /** When the step before was done. Undefined if the pod has no valid time at all. */
+  /** When the previous step finished. Undefined if the pod has no valid timestamp at all. */
   readonly since: Since | undefined;
   /** The container that the step is about. */
   readonly container?: DeepReadonly<ContainerStatus>;
 }
 
-/** Returns the pods that wait for a step, the one that has waited longest first. */
+/** Returns the pods that are waiting for a step, longest wait first. */
 export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly WaitingPod[] {
   const sinceMs = ({ since }: WaitingPod): number => since?.sinceMs ?? 0;
   return pods
@@ -37,10 +42,10 @@ export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly Waitin
  */
 function nextPodStep(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   if (isFinishedPod(pod) || isLeaving(pod)) return undefined;
-  return isScheduled(pod) ? stepOnNode(pod) : unscheduledStep(pod);
+  return isScheduled(pod) ? findStepOnNode(pod) : unscheduledStep(pod);
 }
 
-function stepOnNode(pod: DeepReadonly<Pod>): WaitingPod | undefined {
+function findStepOnNode(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   const { phase, startTime, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   if (hasLostNode(pod) || isMarkedNotReady(pod)) {
     return { pod, step: "reported", since: lastTransition(pod, "Ready") ?? podStart(pod) };
@@ -52,7 +57,7 @@ function stepOnNode(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   if (!hasSandbox && [...initContainerStatuses, ...containerStatuses].every(isUntouched)) {
     return { pod, step: "sandbox", since };
   }
-  return containerStep(pod, latestOf(since, hasSandbox ? lastTransition(pod, "PodReadyToStartContainers") : undefined));
+  return findContainerStep(pod, latestOf(since, hasSandbox ? lastTransition(pod, "PodReadyToStartContainers") : undefined));
 }
 
 function unscheduledStep(pod: DeepReadonly<Pod>): WaitingPod {
@@ -65,7 +70,8 @@ function isGated(pod: DeepReadonly<Pod>): boolean {
   return podCondition(pod, "PodScheduled")?.reason === "SchedulingGated";
 }
 
-function containerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): WaitingPod | undefined {
+/** Finds the step of a pod that's past its sandbox. `ready` is the earliest time at which a container could start. */
+function findContainerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): WaitingPod | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const init = currentInitContainer(pod);
   const container = init ?? containerStatuses.find((status) => isDue(pod, status));
@@ -111,7 +117,7 @@ function isScheduled(pod: DeepReadonly<Pod>): boolean {
   return isReported || Boolean(pod.spec.nodeName) || podCondition(pod, "PodScheduled")?.status === "True";
 }
 
-/** Whether the kubelet has not yet tried to start the container. Until then, it gives one of these two reasons. */
+/** Whether the kubelet has yet to try starting the container. Until it does, it reports one of these two reasons. */
 export function isUntouched({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
   const reason = state?.waiting?.reason ?? "ContainerCreating";
   const hasRun = Boolean(state?.running ?? state?.terminated ?? lastState?.terminated);

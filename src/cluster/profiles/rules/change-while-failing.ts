@@ -1,3 +1,9 @@
+// Reports a failing object whose spec was edited, but whose controller hasn't acknowledged the edit.
+//
+// Suppose that someone corrects a URL in a failing object, and its status doesn't change. The controller may have
+// missed the edit, or may have hit the same error again and had nothing new to write. We can't tell which, so we wait
+// an hour, never count this as evidence of a stopped controller, and reduce it to a remark if the controller has
+// handled anything newer.
 import { isAcknowledged } from "../starts.ts";
 import { EXCUSE_MS, timerWait, type WaitRule, startAt } from "./rule.ts";
 

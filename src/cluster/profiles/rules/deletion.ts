@@ -1,3 +1,9 @@
+// Two rules for an object that's stuck in deletion.
+//
+// Suppose that someone deletes a Database, and its finalizer stays. If the controller still owes a reaction, it may be
+// down (`unhandledDeletion`). If it has reacted, or the finalizer belongs to someone else, the cleanup is probably slow
+// or blocked (`blockedDeletion`), so we allow at least an hour. There's no grace period if the controller has been
+// uninstalled, because nothing will remove its finalizer.
 import type { Digest } from "../digest.ts";
 import { protectsFromDeletion } from "../meanings.ts";
 import { awaitedReconcile } from "../starts.ts";

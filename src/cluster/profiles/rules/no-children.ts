@@ -1,7 +1,14 @@
+// Finds unreconciled objects of a type that never has a status, by looking for the workloads that they should own.
+//
+// Suppose that three older Caches each own a StatefulSet, but the one created 20 minutes ago doesn't. The controller
+// has probably stopped. Only objects newer than the newest owner are suspects, because the controller was evidently
+// still working when that one was created.
 import { awaitedReconcile } from "../starts.ts";
 import { eventWait, type WaitRule } from "./rule.ts";
 
+/** How long the controller gets to create a workload for a new object. */
 const GRACE_MS = 15 * 60_000;
+/** How many objects must own a workload before we expect the same from the others. */
 const MIN_OWNERS = 2;
 
 export const noChildren: WaitRule = {

@@ -1,5 +1,10 @@
+// Finds an unhandled change through a status field that mirrors the spec (see ../copies.ts).
+//
+// Suppose that `spec.version` changes to 1.3, but `status.version` stays at 1.2, and the status isn't written again.
+// Two fields can share a name by coincidence, so this only counts if we've seen them match in an object of that type.
 import { eventWait, type WaitRule, startAt } from "./rule.ts";
 
+/** The least time that the controller gets to update the copy. A longer grace period for the type takes precedence. */
 const GRACE_MS = 15 * 60_000;
 
 export const outdatedCopy: WaitRule = {

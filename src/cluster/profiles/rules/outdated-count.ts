@@ -1,9 +1,16 @@
 import { OF_WORKLOAD } from "../starts.ts";
 import { timerWait, type WaitRule, startAt } from "./rule.ts";
 
+/** How long the controller gets to update its count after the workload became ready. */
 const GRACE_MS = 5 * 60_000;
 
-/** Finds a controller whose cache of workloads is stale. Such a controller still reconciles each change of its own objects. */
+/**
+ * Finds a controller whose workload cache is stale.
+ *
+ * Suppose that an object is scaled to 3 and its Deployment has 3 ready pods, but the object's status still says 2. The
+ * controller saw the change to its own object, but not the one to the Deployment. No other rule notices that, because
+ * every edit is still acknowledged.
+ */
 export const outdatedCount: WaitRule = {
   name: "outdated-count",
   evidence:
@@ -25,7 +32,7 @@ export const outdatedCount: WaitRule = {
     const start = startAt(completeAt, 0, OF_WORKLOAD);
     const wait = timerWait(object, "StatusOutdated", start, GRACE_MS, context);
     const detail = `status.replicas is ${object.counts?.current}, but its workload has ${ready} ready`;
-    // The controller may still reconcile changes.
+    // The controller may still be reconciling edits, so this isn't evidence that it has stopped.
     return wait && { ...wait, detail, isHeld: true };
   },
   describe: ({ detail }, objects, since) => `The status of ${objects} has been outdated since ${since} (${detail})`,

@@ -1,3 +1,8 @@
+// Reports a scheduled run or a retry that didn't happen.
+//
+// Suppose that an object should be refreshed hourly, and was last refreshed at 09:00. The run is due at 10:00, but
+// controllers add jitter, so we allow another tenth of the interval. If we only guessed the due time from a field name,
+// the wait doesn't count as evidence of a stopped controller, unless the type's policy trusts the conventions.
 import { JITTER } from "../../expressions/index.ts";
 import { KOPF_RETRY } from "../built-in.ts";
 import type { ScheduledRun } from "../digest.ts";

@@ -1,9 +1,14 @@
+// Reports an object that has claimed to be in progress for too long.
+//
+// Suppose that an object has `spec.timeout: 5m`, and still shows `Reconciling=True` half an hour after its last status
+// write. A working controller would have finished or reported a failure by then. The deadline moves with every status
+// write, so slow work that reports its progress isn't overdue.
 import type { Digest } from "../digest.ts";
 import { EXCUSE_MS, type ObjectHistory, timerWait, type WaitRule, type SiblingFacts, startAt } from "./rule.ts";
 
-/** Without a profile, `spec.timeout` may mean something else. */
+/** The least time that work gets if the type has no profile, because `spec.timeout` may then mean something else. */
 const MIN_ASSUMED_WORK_MS = 10 * 60_000;
-/** Work may have several steps between two writes of the status, each with the whole timeout. */
+/** How many timeouts to allow. Several steps may run between two status writes, and each can take the whole timeout. */
 const STEPS = 2;
 
 export const overdueWork: WaitRule = {
@@ -18,7 +23,7 @@ export const overdueWork: WaitRule = {
   mayApply: ({ object }) => object.work !== undefined && object.deletedAt === undefined,
   waitOf(history, context) {
     const { object, changedAt } = history;
-    const work = workOf(object, context);
+    const work = findCredibleWork(object, context);
     if (!work) return undefined;
     const start = startAt(work.at, changedAt, "status");
     const wait = timerWait(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
@@ -28,16 +33,16 @@ export const overdueWork: WaitRule = {
   describe: ({ detail }, objects, since) => `No progress on ${objects} since ${since}, in ${detail}`,
 };
 
-/** The deadline of the work on this object. */
+/** Returns the deadline for the object's work in progress, or -Infinity if there's none. */
 export function workUntil({ object, changedAt }: ObjectHistory, siblings: SiblingFacts): number {
-  const work = workOf(object, siblings);
+  const work = findCredibleWork(object, siblings);
   if (!work) return Number.NEGATIVE_INFINITY;
   const ownMs = work.timeoutMs === undefined ? EXCUSE_MS : STEPS * work.timeoutMs;
   const allowedMs = siblings.type.policy.hasProfile ? ownMs : Math.max(ownMs, MIN_ASSUMED_WORK_MS);
   return startAt(work.at, changedAt, "").sinceMs + allowedMs;
 }
 
-function workOf({ work, state }: Digest, { type, stats }: SiblingFacts): Digest["work"] {
+function findCredibleWork({ work, state }: Digest, { type, stats }: SiblingFacts): Digest["work"] {
   // Some controllers leave every object in a phase such as Reconciling for good. A user's profile can name its phases in `working`.
   const trustsPhases = stats.finishesWork && (type.policy.trustsConventions || type.isAssumed);
   if (work?.isPhase && !trustsPhases) return undefined;

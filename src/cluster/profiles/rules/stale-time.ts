@@ -1,9 +1,15 @@
+// Finds an object that its controller has stopped polling, although it still polls the others.
+//
+// Suppose that ten objects have `spec.interval: 5m`. Nine have a recent `status.lastPollTime`, and one was last polled
+// an hour ago, so its requeue was probably lost. If most of the times are old, we say nothing, because the controller
+// may only write them when something changes.
 import { type ObjectHistory, timerWait, type WaitRule } from "./rule.ts";
 
-/** A time is far behind after so many intervals. */
+/** How many intervals old a timestamp must be before it counts as stale. */
 const INTERVALS = 5;
+/** The minimum age of a stale timestamp, however short the interval is. */
 const MIN_BEHIND_MS = 15 * 60_000;
-/** This part of the objects must have a fresh time. If fewer do, the controller may write it only when something has changed. */
+/** The share of objects that must have a recent timestamp before we believe that it's written on every run. */
 const MIN_FRESH_PART = 1 / 3;
 
 export const staleTime: WaitRule = {
@@ -30,13 +36,16 @@ export const staleTime: WaitRule = {
     const start = { sinceMs: Math.max(at + intervalMs, activeSinceMs), earliestMs: at + intervalMs, source: field };
     const graceMs = isLifetime ? context.graceMs : Math.max(MIN_BEHIND_MS, INTERVALS * intervalMs) - intervalMs;
     const wait = timerWait(object, "RunOverdue", start, graceMs, context);
-    // The fresh ones show that the controller works.
+    // The objects with recent timestamps prove that the controller is running.
     return wait && { ...wait, isOvertaken: true };
   },
   describe: ({ source }, objects, since) => `A new ${source} of ${objects} has been due since ${since}`,
 };
 
-/** A run right after a change of the spec does not show that the controller repeats it. */
+/**
+ * Whether the timestamp is recent and comes from a periodic run. A run right after a spec change doesn't count, because
+ * the change itself triggered it.
+ */
 function isFresh({ object: { lastRun, specWrite, createdAt } }: ObjectHistory, now: number): boolean {
   if (!lastRun) return false;
   const { at, intervalMs, isLifetime } = lastRun;

@@ -1,4 +1,8 @@
-// Repairs or recognizes what people and tools remove from an object before they hand it over.
+// Copes with dumps that people or tools have edited before sharing them.
+//
+// Suppose that a support bundle replaces every UID with "REDACTED". Pods could then no longer be matched to their Jobs,
+// so we make up UIDs from the names. Other damage can't be repaired: a Job whose status was cut off would look as if it
+// had never started, so we treat it as undecodable instead of reporting it as stuck.
 import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   asUndecodable,
@@ -15,16 +19,22 @@ import { isDeleting, isTracked } from "../../objects/index.ts";
 import { type Digest, mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
 
-/** Matches a UUID, except a placeholder, which has the same digits in each group. */
+/** Matches a UUID, unless its three middle groups are identical, as they are in a placeholder such as all zeros. */
 const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
 
-/** Replaces a removed or redacted UID with one made of the kind, namespace and name, in the object and in all references to it. */
+/**
+ * Replaces a missing or redacted UID with one made from the kind, namespace and name, both in the object and in
+ * references to it. Its maps only grow, for as long as the instance lives.
+ */
 export class UidRepairer {
   /** The usable UID of each object, by `nameKey`. */
   readonly #uids: Map<string, string> = new Map();
-  /** The objects that have got their key as their UID. */
+  /** The objects whose UID we replaced with their key. Later references to them must use that key too. */
   readonly #lost: Set<string> = new Set();
-  /** The first object with each UID that does not look real, and the UIDs that several have. */
+  /**
+   * The first object seen with each UID that doesn't look real. If a second object has it too, it's a placeholder, and
+   * goes into `#shared`.
+   */
   readonly #holders: Map<string, ObjectName> = new Map();
   readonly #shared: Set<string> = new Set();
 
@@ -66,7 +76,7 @@ export class UidRepairer {
     const holder = this.#holders.get(uid);
     if (!holder) this.#holders.set(structuredClone(uid), structuredClone(name));
     if (!holder || nameKey(holder) === nameKey(name)) return uid;
-    // The reference to an owner does not say whether that has a namespace.
+    // An owner reference doesn't say whether the owner is namespaced, so this may be the same cluster-scoped object.
     if (!this.#shared.has(uid) && holder.kind === name.kind && holder.name === name.name && holder.namespace === "")
       return uid;
     this.#shared.add(structuredClone(uid));
@@ -110,7 +120,7 @@ export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean
   if (isRecord(json["status"]) || isManifest(json)) return false;
   const { uid, resourceVersion, managedFields } = mapIn(json, "metadata");
   if (!apiVersion.includes(".") && WITH_STATUS.has(kind)) {
-    // An example that someone has written has a UID, and nothing else that the API server adds.
+    // A handwritten example may have a UID, but none of the other fields that the API server adds.
     return !uid || resourceVersion !== undefined || managedFields !== undefined;
   }
   return recordsIn(managedFields).some(
@@ -118,7 +128,10 @@ export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean
   );
 }
 
-/** Returns what the checks may see of an object that has lost its status: only its metadata, unless they will not miss the status. */
+/**
+ * Returns what the checks may see of an object that has lost its status. That's only its metadata, unless the checks
+ * that apply don't need a status.
+ */
 export function usablePart<T extends KubeObject>(resource: Resource, object: DeepReadonly<T>): DeepReadonly<T> {
   const { metadata } = object as DeepReadonly<KubeObject>;
   return isEvaluatedByDeletion(resource, object) ? object : (asUndecodable({ metadata }) as DeepReadonly<T>);

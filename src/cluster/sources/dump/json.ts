@@ -13,19 +13,23 @@ import {
   TOO_MANY_VALUES,
 } from "./format.ts";
 
-/** To skip an object, the tokenizer still needs memory for each open bracket, and for the current string. */
+/**
+ * Limits beyond which we can't even skip an object, because the tokenizer still needs memory for each open bracket and
+ * for the current string.
+ */
 const MAX_SKIPPED_DEPTH = 100_000;
 const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
 const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
-/** A redactor has replaced a value with its quotes. */
+/** Matches a value such as `***`, where a redaction tool has replaced the quotes too, and left invalid JSON. */
 const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
 const MAY_HAVE_ELLIPSIS = /\.\.\.|…|snip/;
 
 /**
- * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
- * itself. After invalid JSON, the rest of the section is lost.
+ * Parses JSON as a stream: single objects, consecutive objects, and the items of lists.
  *
- * Parses line by line, so that a problem has its line, and does not affect the objects before it.
+ * The output of `kubectl get pods -A -o json` can be hundreds of megabytes, so we only hold one item at a time. An item
+ * that exceeds a limit is skipped, and the others are still read. After invalid JSON, the rest of the section is lost,
+ * but the objects before it are kept, and the problem has a line number.
  */
 export class JsonParser implements ObjectParser {
   readonly #onParsed: (parsed: Parsed) => void;
@@ -56,7 +60,7 @@ export class JsonParser implements ObjectParser {
       return this.#addJson("\n");
     }
     if (piece === "\n") return this.#addJson(piece);
-    const filler = this.#isAfterEllipsis && this.#objects.depth > 0 ? fillerBetween(this.#previous, piece) : "";
+    const filler = this.#isAfterEllipsis && this.#objects.depth > 0 ? chooseFiller(this.#previous, piece) : "";
     this.#isAfterEllipsis = false;
     this.#previous = piece;
     return this.#addJson(filler + (mayBeShortened ? withQuotedEllipsis(piece) : piece));
@@ -98,8 +102,8 @@ export class JsonParser implements ObjectParser {
   }
 }
 
-/** Returns what makes the commas right again where an ellipsis was between these lines. */
-function fillerBetween(before: string, after: string): string {
+/** Returns the text that keeps the JSON valid where someone has replaced the lines between these two with "...". */
+function chooseFiller(before: string, after: string): string {
   const last = before.trimEnd().at(-1) ?? "";
   const next = after.trimStart()[0] ?? "";
   if (last === "," && next === "}") return '"": null';
@@ -107,19 +111,21 @@ function fillerBetween(before: string, after: string): string {
   return ",[{".includes(last) || ",]}".includes(next) ? "" : ",";
 }
 
-/** Counts the backslash escapes. The tokenizer joins a string at each, which needs as much memory as a value. */
+/**
+ * Counts the backslash escapes. The tokenizer concatenates strings at each one, which costs as much memory as a value.
+ */
 function escapesIn(piece: string): number {
   let count = 0;
   for (let at = piece.indexOf("\\"); at >= 0; at = piece.indexOf("\\", at + 2)) count += 1;
   return count;
 }
 
-/** Rancher has its objects in `data`. */
+/** The keys that hold a list's items. Rancher uses `data`. */
 const ITEM_KEYS: ReadonlySet<string> = new Set(["items", "data"]);
 /** Fields of a list that its items may need. */
 const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "api_version", "kind"]);
 
-/** Assembles objects from tokens. Of a list, it assembles only the items. */
+/** Assembles objects from tokens. For a list, it assembles each item separately, and never the list itself. */
 class ObjectAssembler {
   depth = 0;
   line: number;

@@ -11,22 +11,23 @@ const NEXT_FLOW_ITEM = /^ {2}\}, \{\s*$/;
 const FLOW_ITEMS_END = /^ {2}(\}?\]),?\s*$/;
 const DASH = /^( *)-(?:\s|$)/;
 const EMPTY = /^\s*(?:#.*)?\n?$/;
-/** Every object has these keys once. */
+/** Every object has each of these keys once, so a repeated one starts the next object. */
 const OWN_KEY = /^(apiVersion|kind|metadata):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
 /** The keys with which an object or a List continues after "...". */
 const LATER_KEY = /^(?:kind|metadata|spec|status):/;
-/** At the top level, a word starts a key. */
+/** Matches a top-level line of prose: it starts with a letter, but has no colon that would make it a key. */
 const PROSE = /^\p{L}(?![^\n]*:(?:\s|$))/u;
-/** Each of these starts a value, unless it is in a text. */
+/** Matches whatever can start a value. It also matches inside strings, so counting these overestimates. */
 const VALUE_START = /[\n,[{]|[-?:] /g;
 
 /**
- * Parses YAML: documents, and the items of Lists and arrays one by one. A problem affects only its item or document.
+ * Parses YAML one document or list item at a time, so that a problem only affects that document or item.
  *
- * No YAML parser can parse a List of 250 MB, or only one item of it. Therefore the text is split first, where that is safe: below a
- * top-level `items:`, each line with a dash at the indentation of the first one starts an item, because YAML indents the contents of an
- * item further (https://yaml.org/spec/1.2.2/#821-block-sequences). Each item is then parsed on its own.
+ * A List from `kubectl get pods -A -o yaml` can be 250 MB, which is too much for a YAML parser. So we split the text
+ * first. Below a top-level `items:`, every dash in the same column as the first one starts a new item. That's safe,
+ * because YAML indents an item's contents further (https://yaml.org/spec/1.2.2/#821-block-sequences). What we know
+ * about a List is reset at the end of its document.
  */
 export class YamlParser implements ObjectParser {
   readonly #onParsed: (parsed: Parsed) => void;
@@ -40,11 +41,11 @@ export class YamlParser implements ObjectParser {
   #dashColumn: number | "first" | undefined;
   #isInFlowItems = false;
   #isList = false;
-  /** The document consists of its items. */
+  /** Whether the document is a top-level array, without a List around it. */
   #isArray = false;
   /** Fields of the List so far. */
   #list: object = {};
-  /** The line of a "..." that ends the document, unless the next line continues that. */
+  /** The line of a "..." whose meaning is still open. The next line that isn't empty decides (see `#resolveDots`). */
   #dotsLine: number | undefined;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
@@ -104,6 +105,10 @@ export class YamlParser implements ObjectParser {
     return this.#startFlowItem();
   }
 
+  /**
+   * Decides what a "..." meant. In YAML it ends a document, but people also use it to mark lines that they left out. We
+   * assume the latter if the next line continues the same object.
+   */
   #resolveDots(dotsLine: number, next: string): void {
     this.#dotsLine = undefined;
     const key = LATER_KEY.exec(next)?.[0];
@@ -130,7 +135,9 @@ export class YamlParser implements ObjectParser {
     this.#document.add(line);
   }
 
-  /** An item is parsed as an array, which has several items if they are separated in another way. */
+  /**
+   * Each item is wrapped in an array, so that it still parses if unusual formatting hides the boundary to the next one.
+   */
   #startFlowItem(): void {
     this.#isInFlowItems = true;
     this.#item = this.#chunkAt(this.#line);
@@ -272,7 +279,7 @@ class YamlChunk {
     const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
     if (problem !== undefined) return { line: this.#firstLine, problem };
     const parsed = parser(this.#text, this.#firstLine);
-    // In valid YAML, an ellipsis is part of a text.
+    // Only remove ellipses after parsing has failed. In valid YAML, they're part of a string.
     const rest = "problem" in parsed ? withoutEllipsisLines(this.#text) : undefined;
     if (!rest) return parsed;
     this.#onShortened(this.#firstLine + rest.first);

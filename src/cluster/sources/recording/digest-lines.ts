@@ -1,3 +1,8 @@
+// Parses and validates the digest lines in a recording.
+//
+// Recordings move between releases in both directions. So a field that was added later must be optional here, and an
+// unknown value should get a fallback. If one digest in a list is invalid, it counts as undecodable, and the rest of
+// the list is still replayed.
 import { isRecord, type Json, messageOf } from "../../../library/base/index.ts";
 import {
   allProfiles,
@@ -143,7 +148,7 @@ function requireTexts(json: Json, key: string): readonly string[] {
   return requireList(json, key).map(String);
 }
 
-/** A later release may know more reasons. */
+/** Parses an unchecked type. A later release may write a reason that we don't know, which becomes `skipped`. */
 function uncheckedIn(json: unknown): Unchecked {
   check(json, "an unchecked type", { type: "string", reason: "string", message: "string" });
   const reason = UNCHECKED_REASONS.find((known) => known === json["reason"]) ?? "skipped";
@@ -165,7 +170,7 @@ export const RECORDED_ORIGINS: Readonly<Record<TypeOrigin, string>> = {
 };
 
 /** Returns the origin of a recorded type. Earlier releases did not write it, so it is then derived from the profile. */
-function parseTypeOrigin(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
+function resolveTypeOrigin(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
   const written = (Object.keys(RECORDED_ORIGINS) as TypeOrigin[]).find((known) => RECORDED_ORIGINS[known] === origin);
   if (written || !profile) return written ?? "named";
   const isBuiltIn = allProfiles().some(
@@ -184,13 +189,16 @@ function typeIn(json: unknown): ProfiledType {
   }
   try {
     const own = profile as Profile | undefined;
-    return profiledType(json as unknown as ProfiledType, own, parseTypeOrigin(json["origin"], own));
+    return profiledType(json as unknown as ProfiledType, own, resolveTypeOrigin(json["origin"], own));
   } catch (cause) {
     throw new Error(`the profile of ${String(json["resource"])} is invalid: ${messageOf(cause)}`, { cause });
   }
 }
 
-/** Returns a digest as the file has it. 0.3.0 drops a digest whose `refusal` has a cause that it does not know. */
+/**
+ * Converts a digest to its stored form. A denial gets its own field, because 0.3.0 drops any digest whose `refusal` has
+ * a cause that it doesn't know.
+ */
 export function storedDigest(digest: Digest): object {
   if (digest.refusal?.cause !== "denied") return digest;
   const { refusal: denial, ...others } = digest;
@@ -239,7 +247,9 @@ function digestIn(json: unknown): Digest {
   return json as unknown as Digest;
 }
 
-/** The fields of each cause for which the API server rejects a controller. A new cause needs a field of its own, as in `storedDigest`. */
+/**
+ * The fields to validate for each cause of a refusal. Store a new cause in a separate field, as `storedDigest` does.
+ */
 const REFUSALS: Readonly<Record<ApiRefusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
   denied: { rule: "string", account: "string?" },

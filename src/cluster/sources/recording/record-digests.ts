@@ -1,3 +1,8 @@
+// Records the digests that the controller checks need, following the API server's types as they come and go.
+//
+// Suppose that someone installs cert-manager during a recording. Discovery finds its types, we write a new PROFILES
+// line, and only then start a recorder for each of them, because a replay rejects digests of a type that it hasn't been
+// told about. A recorder stops when its type is no longer served, or loses its watch slot.
 import { omitUndefined, type Supervisor } from "../../../library/base/index.ts";
 import {
   type Discovery,
@@ -121,7 +126,7 @@ function startRecorder(
   { type, client, namespaces, onProblem, signal, linkReader, env }: TypeRecorder,
   { file, parts }: RecordingRun,
 ): void {
-  // The thresholds of a replay may select by labels.
+  // Keep all labels, because a replay may use thresholds that select by any of them.
   const resource = digestResource(type, "all");
   for (const scope of scopesOf(type, namespaces)) {
     const own = { client, resource, scope, lines: digestLines(file, type, scope, linkReader), onProblem, env };
@@ -132,7 +137,7 @@ function startRecorder(
 function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Scope, linkReader: LinkReader): TypeLines {
   const scope = { resource: resourceName(type), ...omitUndefined({ namespace }) };
   return {
-    // An undecodable object is not a digest, and has all its annotations.
+    // An undecodable object wasn't reduced to a digest and still has its annotations, so only record its UID.
     recorded: (object) =>
       isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : storedDigest(object as Digest),
     list: ({ undecodable }, pages) => file.writeList("DIGESTS", { ...scope, undecodable, object: {} }, pages),

@@ -1,3 +1,8 @@
+// Lists and watches one resource type, and writes the results to a recording.
+//
+// It uses the same reflector as a cache, but with a file as the sink. If the watch expires, for example, the file gets
+// a line for the end of the watch and then a new list. A list is held in memory until its last page has arrived, so
+// that the file never contains half of one.
 import { type Env, resolveEnv, Supervisor } from "../../../library/base/index.ts";
 import { type Draft, Reflector, type Sink } from "../../../library/cache/index.ts";
 import {
@@ -13,7 +18,7 @@ import {
   type WatchEvent,
 } from "../../../library/kube/index.ts";
 
-/** Time until a forbidden or missing type is tried again. */
+/** How long to wait before retrying a type that's forbidden or not served. */
 const RETRY_MS = 10 * 60_000;
 
 /** Writes what the list and the watch of one type deliver. Each promise resolves when the file accepts more lines. */

@@ -1,3 +1,8 @@
+// Records a cluster to a file, so that the checks can be replayed later.
+//
+// Someone might record overnight to catch a Job that sometimes gets stuck, and then share the file. So `pickRecordedPart`
+// drops what the checks don't read, especially annotations and termination messages, which may hold secrets. If a check
+// starts to read something new, make sure that it's recorded.
 import { type Log, messageOf, noopLog, pause, Supervisor, whenAborted } from "../../../library/base/index.ts";
 import {
   apiVersionOf,
@@ -60,7 +65,7 @@ export async function recordCluster(options: RecordOptions, signal: AbortSignal)
   ): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
     const lines = objectLines(file, resource, scope, options);
-    // A replay cannot look up the pod that holds a lease, so it needs more than the pods of Jobs.
+    // A replay can't look up the pod that holds a Lease, so record all pods instead of only those of Jobs.
     const watched = resource === resources.pods ? scope : cachedScope(resource, namespace);
     parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
   };
@@ -110,7 +115,7 @@ function discoveryFor(
 function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owners: OwnerOptions): TypeLines {
   const [apiVersion, kind] = [apiVersionOf(resource), resource.kind];
   return {
-    recorded: (object) => ({ apiVersion, kind, ...withMaskedMessages(recordedPart(resource, object, owners)) }),
+    recorded: (object) => ({ apiVersion, kind, ...withMaskedMessages(pickRecordedPart(resource, object, owners)) }),
     list({ sentAt, resourceVersion, undecodable }, pages) {
       const object = { apiVersion, kind: `${kind}List`, metadata: { resourceVersion } };
       return file.writeList("LISTED", { sentAt, ...scope, undecodable, object }, pages);
@@ -122,8 +127,11 @@ function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owne
   };
 }
 
-/** Returns the part of an object that a check can read. If none reads it, its resourceVersion still counts for the lag of targets. */
-function recordedPart(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
+/**
+ * Returns the part of an object that the checks read. Even an irrelevant object keeps its identity and resourceVersion,
+ * because those are needed to compute the targets' lag.
+ */
+function pickRecordedPart(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
   const { name, namespace, uid, resourceVersion } = object.metadata;
   const identity = { metadata: { name, namespace, uid, resourceVersion } };
   if (isUndecodable(object)) return withReadAnnotations(object);
@@ -140,7 +148,10 @@ function recordedPart(resource: Resource, object: DeepReadonly<KubeObject>, owne
   return { metadata: { ...identity.metadata, creationTimestamp }, status: startAndEndOf(pod) };
 }
 
-/** Whether an Event may be about a checked object. It does not show if its pod belongs to a Job, or its custom resource will own one. */
+/**
+ * Whether an Event may be about an object that we check. This errs on the side of yes, because an Event doesn't show
+ * whether its pod belongs to a Job, or whether its custom resource will own one.
+ */
 function isAboutEvaluated(
   { involvedObject }: DeepReadonly<Event>,
   { ownerRules, discoverOwners }: OwnerOptions,
@@ -152,13 +163,16 @@ function isAboutEvaluated(
   );
 }
 
-/** Whether a pod belongs to a Job. With a manual selector it lacks the label, and as an orphan the owner. */
+/**
+ * Whether a pod belongs to a Job. No single sign is enough: a manual selector omits the label, and an orphan has no
+ * owner.
+ */
 function isOfJob(pod: DeepReadonly<Pod>): boolean {
   const hasLabel = pod.metadata.labels?.[JOB_NAME_LABEL] !== undefined;
   return hasLabel || controllerOf(pod)?.kind === resources.jobs.kind || isTracked(pod);
 }
 
-/** Returns the status to record of a pod without a Job. It may hold a Lease, whose checks read when it has started and ended. */
+/** Returns the status to record for a pod without a Job. It may hold a Lease, so we keep when it started and ended. */
 function startAndEndOf(pod: DeepReadonly<Pod>): object {
   const { phase, startTime, conditions, containerStatuses, initContainerStatuses } = pod.status;
   if (!isFinishedPod(pod)) return { phase, startTime };

@@ -26,20 +26,26 @@ interface RecordedCache {
 
 interface RecordedScrape extends Pick<ScrapedProcess, "queues"> {
   readonly at: number;
-  /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
+  /**
+   * A failed scrape isn't recorded, so we assume that the target is down if there's no new one within two intervals.
+   */
   readonly validUntil: number;
   readonly isLeader: boolean | undefined;
   readonly throttling: ThrottlingDetector;
 }
 
-/** The assumed interval until the second scrape of a target. */
+/** The scrape interval to assume until a target's second scrape shows the real one. */
 const FIRST_INTERVAL_MS = 30_000;
 
 /**
- * Computes the lag of the targets' caches in a replay: it compares the resourceVersions in their recorded metrics with the recorded lists
- * and watch events. A list without `sentAt` gives no upper bound.
+ * Computes the cache lag of the targets in a replay.
  *
- * Unlike a live sidecar, it does not recognize standby replicas, restarts, several processes behind one address, or irregular plurals.
+ * Suppose that the recording has a Job event with resourceVersion 120 at 09:00:00, and a scrape at 09:00:30 in which
+ * the target's Job cache is still at 100. That cache is then at least 30 s behind. An upper bound also needs a list
+ * with `sentAt`. Types, caches and targets are remembered until the replay ends.
+ *
+ * Unlike a live sidecar, this doesn't recognize a standby replica's caches, restarts, several processes behind one
+ * address, or irregular plurals.
  */
 export class RecordedCaches {
   readonly #heads: Map<string, TypeHead> = new Map();
@@ -137,7 +143,7 @@ export class RecordedCaches {
         probe: () => {},
         cover: () => {},
       },
-      // The recorded events are not filtered as those of the cache are.
+      // The recorded events are unfiltered, so they may include changes that a filtered cache never receives.
       scope: known && known.fieldSelector === undefined ? "all" : "unknown",
       isTruncated: true,
       clock: { now, monotonic: now, setTimer: () => ({ cancel: () => {} }) },

@@ -19,7 +19,7 @@ interface RecordedScope {
   readonly objects: Map<string, Digest>;
   /** The UIDs of the undecodable objects. "" represents those of the list. */
   readonly undecodable: Set<string>;
-  /** Since when, and why, its changes are missing. */
+  /** Since when its changes have been missing, and why. The next line without a problem clears this. */
   failure: { readonly at: number; readonly problem: string } | undefined;
   isListed: boolean;
 }
@@ -28,11 +28,19 @@ interface RecordedType {
   readonly type: ProfiledType;
   /** By namespace. */
   readonly scopes: Map<string | undefined, RecordedScope>;
-  /** Whether the observer has the type. It has a discovered one only while all its objects are known. */
+  /**
+   * Whether the observer knows about the type. A discovered type is only delivered while all of its objects are known.
+   */
   isDelivered: boolean;
 }
 
-/** Replays the digest lines of a recording to an observer, as the caches of a sidecar would, and tracks which digests are missing. */
+/**
+ * Replays a recording's digest lines to an observer, as a sidecar's caches would, and tracks what's missing.
+ *
+ * Suppose that the recorder's Certificate watch failed at 09:00. The controller may have reacted to an edit after that
+ * without our seeing it, so `coverageOf` reports that the type is only known until 09:00. A type and its objects are
+ * forgotten when a PROFILES line no longer lists it.
+ */
 export class RecordedDigests implements DigestSource {
   /** The namespaces that the recorder has watched. */
   namespaces: readonly string[] = [];
@@ -102,7 +110,7 @@ export class RecordedDigests implements DigestSource {
 
   unchecked(): readonly Unchecked[] {
     const excluded = [...this.#types.values()].flatMap((recorded) => {
-      const exclusion = exclusionOf(recorded);
+      const exclusion = findExclusion(recorded);
       return exclusion ? { type: pluralOf(recorded.type), ...exclusion } : [];
     });
     return sortedByType(this.#unchecked, excluded);
@@ -113,7 +121,7 @@ export class RecordedDigests implements DigestSource {
       const failure = [...scopes.values()].find((watched) => watched.failure)?.failure;
       return failure && type.policy.isRequested ? { type, message: failure.problem, since: failure.at } : [];
     });
-    // The line that ends a failure comes some seconds after the list.
+    // The PROFILES line that ends a failure arrives a few seconds after the list, so trust the list.
     const isDelivered = ({ type }: UnreadableType): boolean =>
       this.#types.get(resourceName(type))?.isDelivered === true;
     return [...failing, ...this.#unreadable.filter((one) => !isDelivered(one))];
@@ -154,7 +162,7 @@ export class RecordedDigests implements DigestSource {
 
   #deliver(recorded: RecordedType, at: number): void {
     const { type, scopes, isDelivered: was } = recorded;
-    recorded.isDelivered = exclusionOf(recorded) === undefined;
+    recorded.isDelivered = findExclusion(recorded) === undefined;
     if (was && !recorded.isDelivered) this.#observer?.removeType(type);
     if (was || !recorded.isDelivered) return;
     this.#observer?.addType(type);
@@ -217,8 +225,11 @@ function unlisted(at: number): RecordedScope {
   };
 }
 
-/** Returns why a discovered type is unchecked. A failed watch is no reason: the recorder drops the type if the failure lasts. */
-function exclusionOf({ type, scopes }: RecordedType): Exclusion | undefined {
+/**
+ * Returns why a discovered type isn't checked. A failed watch doesn't count, because the recorder itself drops the type
+ * if the failure lasts.
+ */
+function findExclusion({ type, scopes }: RecordedType): Exclusion | undefined {
   if (type.policy.isRequested) return undefined;
   for (const { isListed, undecodable } of scopes.values()) {
     if (!isListed) return NOT_LISTED_YET;

@@ -17,7 +17,7 @@ import { OwnerCandidates } from "../dump/owner-candidates.ts";
 import type { UnreadParts } from "../unread.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
 
-/** The failures that leave a gap in the recording. After others, a watch resumes without one. */
+/** The failures that leave a gap in the recording. After any other failure, the watch catches up. */
 const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);
 
 const ONLY_METADATA = "the recording has only its metadata";
@@ -27,15 +27,21 @@ export type ChangedObject = readonly [Resource, DeepReadonly<KubeObject>];
 
 type RecordedEventHandler = (type: Resource, event: InformerEvent<KubeObject>) => void;
 
-/** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
+/**
+ * Applies a recording's lines to a snapshot, the way an informer applies lists and watch events to its cache.
+ *
+ * Suppose that a Job was deleted while the recorder's watch was down. There's no DELETED line for it, but the next list
+ * doesn't contain it, so we delete it then and emit a tombstone.
+ */
 export class RecordedObjects {
   readonly #snapshot: ClusterSnapshot;
   readonly #types: TypeIndex;
   readonly #unread: UnreadParts;
-  /** Why the watch of a type has last ended. */
+  /** Why each type's watch last ended. A denial is never overwritten, so that `end` can report the gap. */
   readonly #failures: Map<Resource, string> = new Map();
   readonly #objects: JsonObjects = new JsonObjects();
   readonly #onChange: RecordedEventHandler;
+  /** The types that the API server didn't serve. A later list removes its type from here. */
   readonly #notServed: Set<Resource> = new Set();
   #cause: "list" | "watch" = "list";
 
@@ -98,7 +104,10 @@ export class RecordedObjects {
     } else if (!DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
   }
 
-  /** Applies a list. Deletes the objects that it lacks, unless it has undecodable ones without a name. */
+  /**
+   * Applies a list, and deletes the objects that aren't in it. If the list had undecodable objects without a name,
+   * nothing is deleted, because any missing object could be one of those.
+   */
   #replace({ object: list, namespace, undecodable }: RecordedLine & { type: "LISTED" }): readonly ChangedObject[] {
     const itemType = itemTypeOf(list);
     const items = Array.isArray(list["items"]) ? (list["items"] as unknown[]) : [];

@@ -20,7 +20,10 @@ export class RecordedSource extends SavedSource {
   readonly caches: RecordedCaches = new RecordedCaches();
   readonly #objects: RecordedObjects;
   #now: number;
-  /** When the recording ends. It lacks the reactions of controllers after that, so they would all look stuck. */
+  /**
+   * When the recording ends. We can't see what controllers did after that, so they would all look stuck if we judged
+   * them.
+   */
   #endedAt: number = Number.POSITIVE_INFINITY;
 
   /** Several recordings in one file share `unread`. */
@@ -57,7 +60,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.apply(line);
   }
 
-  /** Ends the replay. `isCut`: the recording continues, but has no change until the time of the report. */
+  /** Ends the replay. `isCut` means that the recording goes on, but nothing changes before the time of the report. */
   end(isCut: boolean): void {
     this.#objects.end();
     if (!isCut) this.#endedAt = this.#now;
@@ -68,7 +71,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.isUnlisted(type);
   }
 
-  /** Returns those of these types and namespaces that the recording does not have, unless `unread` names them already. */
+  /** Returns which of these types and namespaces are missing from the recording, except those already in `unread`. */
   lacks(types: readonly Resource[], namespaces: readonly string[]): readonly Unread[] {
     const known = new Set(
       this.unread()

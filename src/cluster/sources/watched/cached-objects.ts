@@ -1,3 +1,7 @@
+// Lets the checks read from Stalewatch's own informer caches, without mistaking "not cached" for "doesn't exist".
+//
+// Suppose that a check looks for the pod that holds a Lease. We only cache the pods of Jobs, so a miss proves nothing,
+// and `find` returns undefined. It only returns null if the cache's scope would have included the object.
 import type { Clock } from "../../../library/base/index.ts";
 import { defineIndex, type Index, type Informer } from "../../../library/cache/index.ts";
 import {
@@ -34,8 +38,9 @@ const OWNERLESS_WORKLOAD: Index<Job> = defineIndex<Job>("ownerless workload", (j
 /** Reads objects for the checks from the informers that have synced. An object that no cache covers is unknown, and not absent. */
 export class CachedObjects implements CacheReader {
   readonly #informers: () => Iterable<Informer>;
-  /** The informers that have synced, by resource or, for owners, by type key. */
+  /** The informers that have synced, by resource or, for owners, by type key. Entries are never removed. */
   readonly #synced: Map<Resource | string, Informer> = new Map();
+  /** The last result of `jobsOf`, until a call returns different Jobs. */
   #lastJobs: readonly DeepReadonly<Job>[] = [];
 
   constructor(informers: () => Iterable<Informer>) {
@@ -51,7 +56,10 @@ export class CachedObjects implements CacheReader {
     return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
   }
 
-  /** Returns the Jobs of an owner, or of a workload without one. Calls in a row get the same array until it changes, so that its history is computed once. */
+  /**
+   * Returns the Jobs of an owner, or of a workload that has none. Consecutive calls get the same array while the Jobs
+   * are unchanged, so that callers can memoize the history that they compute from it.
+   */
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     const [jobs, last] = [this.#readJobs(uid, namespace), this.#lastJobs];
     if (jobs.length !== last.length || jobs.some((job, index) => job !== last[index])) this.#lastJobs = jobs;
@@ -111,8 +119,11 @@ export class CachedObjects implements CacheReader {
   }
 
   /**
-   * Returns a clock that stops while one of these caches has no contact to the API server, and is as late as the latest of them: objects
-   * of a stale cache must not look older than they are known to be. It goes back only with the wall clock, so that findings stay.
+   * Returns a function that gives the time up to which all of these caches are known to be current.
+   *
+   * If the Job watch fails at 09:00, a Job that finishes at 09:01 still looks like it's running, and must not be
+   * reported as stuck at 09:30. So this clock stops while a cache has no contact with the API server, and trails by the
+   * lag of the slowest cache. It never goes back unless the wall clock does, so that findings don't disappear.
    */
   seenUntil(types: readonly Resource[], clock: Clock, lateMsOf: CacheLateness = () => 0): () => number {
     let until = 0;
@@ -164,7 +175,9 @@ function hasUndecodable(
   return objects.some((object) => isUndecodable(object) && lister.undecodable(object.metadata) !== undefined);
 }
 
-/** Whether an object in this namespace (with this label) exists only if it is cached. */
+/**
+ * Whether the cache covers this namespace (and label) completely, so that a miss means that the object doesn't exist.
+ */
 function holdsAll({ scope }: Pick<Informer, "scope">, namespace: string | undefined, label?: string): boolean {
   return (
     scope.fieldSelector === undefined &&

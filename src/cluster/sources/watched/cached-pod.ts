@@ -1,3 +1,8 @@
+// Shrinks succeeded pods before they enter the cache, to save memory.
+//
+// A cluster that keeps its finished Jobs may have thousands of such pods, and the checks read almost nothing from them.
+// If you make a check read another field of a succeeded pod, add it to `summarizePod`, or it will be missing whenever
+// the pod comes from a watch.
 import { getOrCreate } from "../../../library/base/index.ts";
 import {
   type ContainerStatus,
@@ -22,11 +27,15 @@ export function cacheTransformOf<T extends KubeObject>(resource: Resource<T>): C
 /** Summaries with the same containers share one spec, and those with the same finish time share one status. */
 const specs: Map<string, CachedPod["spec"]> = new Map();
 const statuses: Map<string, CachedPod["status"]> = new Map();
+/**
+ * Each of the two maps is cleared when it grows past this size. That's harmless: it only means less sharing for a
+ * while.
+ */
 const MAX_SHARED = 4_000;
 
 /**
- * Most cached pods have succeeded, and their Job has counted them. Checks and reports then read only their metadata, the names and images of their containers, their
- * finish time, and a long wait for a node. Returns any other pod as it is.
+ * Summarizes a pod that succeeded and that its Job has counted. The summary keeps the metadata, the container names and
+ * images, the finish time, and any long wait for a node. Other pods are returned unchanged.
  */
 function summarizePod(pod: CachedPod): CachedPod {
   const finishedAt = successTime(pod);
@@ -52,7 +61,7 @@ function successTime(pod: CachedPod): string | undefined {
   if (phase !== "Succeeded" || reason || pod.metadata.finalizers?.length || isDeleting(pod)) return undefined;
   if (!pod.spec.nodeName || !conditionOf(pod, "PodScheduled") || conditionOf(pod, "DisruptionTarget")) return undefined;
   const ends = [...initContainerStatuses, ...containerStatuses].map(containerSuccessTime);
-  // The API server formats all times alike, so their order is that of their texts.
+  // The API server formats all timestamps the same way, so they can be sorted as strings.
   return ends.includes("") || containerStatuses.some(({ ready }) => ready) ? undefined : ends.sort().at(-1);
 }
 

@@ -12,10 +12,18 @@ export interface UnscheduledListener {
   remove(object: Digest, isLive: boolean): void;
 }
 
-/** Feeds the check of the scheduler with the unscheduled pods that the checks of Jobs cache anyway, which saves a second watch of them. */
+/**
+ * Feeds the scheduler check from the cache of Job pods, so that they don't have to be watched a second time.
+ *
+ * When a pod gets a node, for example, it stays in that cache. The listener sees a removal instead, just as it would
+ * from a watch of unscheduled pods.
+ */
 export class JobPods {
   readonly #informers: () => readonly Informer[];
-  /** The last writes from `managedFields`, which a digest needs and a cached pod lacks. Pods with a node have no entry. */
+  /**
+   * The latest writes from `managedFields`, which a digest needs but a cached pod no longer has. Only unscheduled pods
+   * have an entry, and it's collected along with that version of the pod.
+   */
   readonly #writes: WeakMap<CachedPod, LatestWrites> = new WeakMap();
 
   /** Create it before the caches start. They must use this client. */
@@ -54,7 +62,7 @@ export class JobPods {
         }
       }
       if (!this.isUnscheduled(object)) return;
-      // A pod that leaves this cache was deleted or has lost its label. Neither is a reaction of the scheduler.
+      // A pod leaves this cache when it's deleted or loses its label. Neither shows that the scheduler is working.
       if (event.type === "delete") listener.remove(digestOf(object), false);
       else listener.set(digestOf(object), isLive);
     });

@@ -3,8 +3,10 @@ import type { LagStatus, RemoteCacheStatus } from "../../../lag/index.ts";
 import type { ServerLag } from "../source.ts";
 
 /**
- * Returns how far the API server's watch cache is behind etcd: the worst of these types, because a controller reads several. `endedLags`
- * have only just ended, and still explain why a controller has not reacted.
+ * Returns how far the API server's watch cache is behind etcd. A controller reads several types, so we take the worst.
+ *
+ * The upper bound grows with the age of its measurement, because the watch cache may have stalled since. `endedLags`
+ * have only just ended, and can still explain why a controller hasn't reacted yet.
  */
 export function serverLagOf(
   watchCaches: readonly RemoteCacheStatus[],

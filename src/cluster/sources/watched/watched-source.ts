@@ -67,20 +67,30 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestFilter {
   readonly version: string;
 }
 
-/** The interval at which watch events are read, because a batch costs less. Findings appear up to this much later. */
+/** Watch events are read in batches at this interval, which is cheaper. Findings appear up to this much later. */
 const WATCH_INTERVAL_MS = 250;
 /** Kueue's API group. Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
 const LEASES: readonly Resource[] = [resources.leases];
 
-/** A new leader may take over at any moment, so an expired election only counts while we can still read it. */
+/**
+ * Whether a Lease is a leader election that had expired when it was listed. A new leader may take over at any moment,
+ * so that only counts for as long as we can still read the Lease.
+ */
 function showsMissingLeader(object: DeepReadonly<KubeObject>, listedAt: number): boolean {
   if (isUndecodable(object)) return false;
   const lease = object as DeepReadonly<Lease>;
   return leaseClassOf(lease) === "election" && leaseExpiresAt(lease) < listedAt;
 }
 
-/** The source that watches a cluster: permanently in the sidecar, for a while in `stalewatch lag` and `--watch`. It never writes. */
+/**
+ * The source that watches a live cluster: permanently in the sidecar, and for a while in `stalewatch lag` and
+ * `--watch`. It never writes.
+ *
+ * This class wires together the caches, the lag measurement and the scraped targets, and the caller runs their loops
+ * (see `tasks`). It also reports what's missing. If the Job watch is failing, for example, `unread` says so, so that an
+ * empty report isn't mistaken for a healthy cluster.
+ */
 export class WatchedSource implements ObjectSource {
   readonly namespaces: readonly string[];
   readonly isOnce = false;
@@ -118,7 +128,7 @@ export class WatchedSource implements ObjectSource {
     this.#localCaches = new LocalCaches({ ...options, heads, informers: () => this.informers(), env });
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock, (informer) => this.#localCaches.lateMs(informer));
-    // Each namespace would need its own list, which costs more than a watch that is mostly idle.
+    // Polling several namespaces would take one list each, which costs more than their mostly idle watches.
     this.#pollsLeases = options.holdsRoutine === true && namespaces.length <= 1;
     this.caches.forEach((informer) => {
       if (this.#pollsLeases && informer.resource === resources.leases)
@@ -153,7 +163,10 @@ export class WatchedSource implements ObjectSource {
     return [discovery, targets, watchedResources, digests, heads, this.#localCaches, ...optional];
   }
 
-  /** Returns whether every first list that can be read was delivered. If so, it confirms the waits now, instead of seconds later. */
+  /**
+   * Returns whether every readable type has delivered its first list. If so, it also confirms the waits that it has
+   * found, which would otherwise happen a few seconds later.
+   */
   async settle(signal: AbortSignal): Promise<boolean> {
     const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
     const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#discovered?.isSettled ?? true);
@@ -237,7 +250,8 @@ export class WatchedSource implements ObjectSource {
       if (error !== undefined) unread.addType(informer.resource, undefined, describeDiscoveryError(error));
     }
     const outage = this.outage();
-    // An open watch does not show that the API server hangs, or has lost etcd.
+    // A watch can stay open while the API server hangs or has lost etcd, so report the outage even if the caches look
+    // fine.
     for (const type of [resources.jobs, resources.cronJobs]) {
       if (outage && unread.list().every(({ what }) => what !== pluralOf(type)))
         unread.addType(type, undefined, outage.message);
@@ -291,7 +305,10 @@ export class WatchedSource implements ObjectSource {
     );
   }
 
-  /** Returns a tracker only if another cache needs it anyway, so that a profile adds no second watch. Probes on demand are too rare. */
+  /**
+   * Returns the head tracker for a type, but only if another cache already needs one, so that a profile never adds a
+   * second watch. Returns undefined if probes are only sent on demand, because those are too rare to help.
+   */
   #headOf(type: WatchedResource, namespace: string | undefined): HeadWatch | undefined {
     if (this.heads.probeIntervalMs === undefined) return undefined;
     const informer = [...this.watchedResources.informers(), ...this.#owners()].find(({ resource, scope }) => {
