@@ -1,3 +1,7 @@
+// Reads the annotation that mutes a check's alerts until a date, such as `image-pull=2026-12-31`.
+//
+// A Job inherits the silences of its owner, so annotating a CronJob covers all of its runs. An invalid entry silences
+// nothing, and is reported as a mistake so that the user finds out why the alert still fires.
 import { bareValue, oneLine, parseTime } from "../library/base/index.ts";
 import type { DeepReadonly, Job, KubeObject } from "../library/kube/index.ts";
 import { annotationNames, type ClusterView, cronJobOf, findAnnotation } from "../cluster/objects/index.ts";
@@ -8,10 +12,12 @@ const SILENCE_ENTRY = /^([\w-]+)\s*=(.*)$/;
 
 const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
 
-/** A run that fails passes through these findings. */
+/** The checks that a failing run can trigger on its way from the first crash to the final failure. */
 const FAILING: ReadonlySet<string> = new Set(["crash-loop", "index-failed", "job-failed", "no-success"]);
 
-/** A silence of a failure covers its retries. A silence of retries does not cover the failure. */
+/**
+ * Whether a silence applies to a check. Silencing a failure also silences its retries, but not the other way around.
+ */
 function covers(silenced: string, checkId: string): boolean {
   return silenced === checkId || ((silenced === "job-failed" || silenced === "no-success") && FAILING.has(checkId));
 }

@@ -1,3 +1,8 @@
+// Reports a CronJob that has missed more than 100 runs and hasn't started one since.
+//
+// A CronJob that runs every minute gets there after less than two hours of downtime. We first count the missed runs
+// ourselves, and only then look up the events, because that costs an API call. The finding needs both: our count, and
+// the controller's event from after the last run.
 import type { CronJob } from "../../library/kube/index.ts";
 import {
   bySince,
@@ -21,7 +26,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** The reasons of the event about too many missed runs: since Kubernetes 1.21, and before. */
+/** The reason of the "too many missed start times" event, from Kubernetes 1.21 on and before that. */
 const REASONS: ReadonlySet<string> = new Set(["TooManyMissedTimes", "FailedNeedsStart"]);
 
 export const missedRuns: Check<CronJob> = {
@@ -76,7 +81,7 @@ interface MissedCount {
   readonly last: Since;
   /** When run 101 was or will be due. */
   readonly tooManyMs: number;
-  /** When the first run no longer counts. */
+  /** When the oldest missed run passes its starting deadline, and so drops out of the count. */
   readonly untilMs: number;
 }
 

@@ -1,3 +1,8 @@
+// Reports a CronJob whose runs fail without leaving a failed Job behind.
+//
+// Suppose that a backup has `failedJobsHistoryLimit: 0`. Each failed Job is deleted at once, so `job-failed` may never
+// see it. The CronJob's status still gives it away, because `lastScheduleTime` advances and `lastSuccessfulTime`
+// doesn't. This check alerts as `job-failed`, since it's the same problem for the user.
 import type { CronJob, DeepReadonly } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {

@@ -1,3 +1,8 @@
+// Reports a CronJob with `concurrencyPolicy: Forbid` whose active run keeps the next one from starting.
+//
+// Suppose that an hourly Job hangs. Kubernetes skips every later run, and nothing fails. The CronJob gets the warning,
+// and the Job gets an `info` finding that points to its log. `overdueRun` decides how long to wait, based on how long
+// earlier runs took.
 import { formatDuration, omitUndefined } from "../../library/base/index.ts";
 import type { CronJob, DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
@@ -129,7 +134,7 @@ export const runBlockedJob: Check<Job> = {
   },
 };
 
-/** Returns the facts about the CronJob that starts no run while this one is active. */
+/** Returns the facts about the Job's CronJob, if this Job is keeping it from starting another run. */
 function blockedBy(job: DeepReadonly<Job>, cluster: ClusterView, now: number): CronJobFacts | undefined {
   const cronJob = cronJobOf(job, cluster);
   const isActive = cronJob?.status.active?.some(({ uid }) => uid === job.metadata.uid);
@@ -144,6 +149,7 @@ function overdueTimes({
   return { ...since, thresholds: warningAfter(graceMs), ...omitUndefined({ pendingUntilMs: uncertainUntilMs }) };
 }
 
+/** Suggests deleting an active Job that has no ready pod, because it won't pick up a fix to the CronJob's template. */
 function stepsForIdle(job: DeepReadonly<Job> | null | undefined): readonly NextStep[] {
   if (!job || job.status.ready || isDeleting(job)) return [];
   return [changes.deleteJob(job, "A Job keeps its old template. If you have fixed the CronJob's template")];

@@ -1,3 +1,8 @@
+// Reports a scheduled run that hasn't started, for CronJobs and for owners with a schedule.
+//
+// Suppose that the 09:00 run still has no Job at 09:02. `overdueRun` decides whether it was really due, and this file
+// decides whom to blame. A `FailedCreate` event points to a quota or a webhook. If another CronJob has started a run
+// since, the controller is working. The finding is only critical if everything but the controller is ruled out.
 import { compareText, formatDuration, omitUndefined } from "../../library/base/index.ts";
 import type { CronJob, DeepReadonly, Event } from "../../library/kube/index.ts";
 import {
@@ -118,7 +123,7 @@ export const runOverdue: Check<CronJob> = {
   },
 };
 
-/** The age of this finding counts from the last run, when the schedule was still valid. */
+/** Reports a schedule that can't run. We don't know when it broke, so the finding's age counts from the last run. */
 function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: string): RawFinding | undefined {
   const since = lastRun(cronJob);
   if (!since) return undefined;
@@ -141,12 +146,13 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
 function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
   const { cronJob } = facts;
   const { since, graceMs, uncertainUntilMs, editedByMs, isCertain, skippedMs } = overdue;
-  // A run that is a little late is not worth a lookup.
+  // Don't spend an API call on the events of a run that's only a little late.
   const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
   const rejection = newestRejection(events ?? [], since.sinceMs);
   const isControllerWorking = cluster.hasScheduledAfter(since.sinceMs);
   const blamesController = !isControllerWorking && editedByMs === undefined;
-  // A short starting deadline can skip every run. If the events are not known, a quota may reject the Job.
+  // Rule out the other explanations: a short starting deadline can skip every run, and without the events we can't tell
+  // whether a quota rejected the Job.
   const isControllerAtFault =
     blamesController &&
     isCertain &&
@@ -241,10 +247,10 @@ function newestRejection(events: readonly DeepReadonly<Event>[], after: number):
 export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
-    startsAt: (owner) => dueTimes(owner, rules)[0]?.sinceMs,
+    startsAt: (owner) => computeDueTimes(owner, rules)[0]?.sinceMs,
     evaluate(owner, cluster, now) {
       if (isPaused(owner) || ownerWait(owner, rules)) return undefined;
-      const due = dueTimes(owner, rules).find(({ sinceMs, schedule }) => {
+      const due = computeDueTimes(owner, rules).find(({ sinceMs, schedule }) => {
         return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
       });
       if (!due) return unreadableSchedule(owner, rules);
@@ -294,7 +300,7 @@ interface DueTime extends Since {
 }
 
 /** Returns when each schedule is or was due, the earliest first. */
-function dueTimes(owner: DeepReadonly<OwnerObject>, { schedules }: OwnerRules): readonly DueTime[] {
+function computeDueTimes(owner: DeepReadonly<OwnerObject>, { schedules }: OwnerRules): readonly DueTime[] {
   return schedules.flatMap((schedule) => dueTime(owner, schedule) ?? []).toSorted(bySince);
 }
 
@@ -307,7 +313,7 @@ function dueTime(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule): Due
   return { sinceMs, sinceSource: `${schedule.last} + ${schedule.every} + ${JITTER * 100}%`, schedule, lastAt };
 }
 
-/** Whether no Job does the work now. Returns false if the owner's Jobs are not known. */
+/** Whether no Job is currently doing the scheduled work. Returns false if the owner's Jobs are unknown. */
 function isIdle(
   owner: DeepReadonly<OwnerObject>,
   { ops }: OwnerSchedule,

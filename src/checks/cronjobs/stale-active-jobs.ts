@@ -1,3 +1,8 @@
+// Reports a CronJob whose `status.active` disagrees with its Jobs.
+//
+// Suppose that a run finishes while the CronJob controller is down. The Job stays in `status.active`, and with
+// `concurrencyPolicy: Forbid`, no further run starts. The opposite also happens: the controller creates a Job, but then
+// fails to update the status (`findMissingEntry`).
 import { compareText } from "../../library/base/index.ts";
 import type { CronJob, DeepReadonly } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
@@ -59,10 +64,10 @@ export const staleActiveJobs: Check<CronJob> = {
   evaluate(cronJob, cluster, now) {
     const stale = activeRuns(cronJob, cluster)
       .filter(isStaleEntry)
-      .map((run) => ({ run, ...staleSince(cronJob, run, cluster, now) }))
+      .map((run) => ({ run, ...estimateStaleSince(cronJob, run, cluster, now) }))
       .toSorted((a, b) => bySince(a, b) || compareText(a.run.entry.uid ?? "", b.run.entry.uid ?? ""));
     const [first] = stale;
-    if (!first) return missingEntry(cronJob, cluster);
+    if (!first) return findMissingEntry(cronJob, cluster);
     const { entry, job } = first.run;
     return {
       reason: job ? "JobFinished" : "JobNotFound",
@@ -76,10 +81,10 @@ export const staleActiveJobs: Check<CronJob> = {
 };
 
 /**
- * The API has no time for the deletion of a Job. Returns when the stale entry was first observed, or since when it blocks a run that is
- * due, whichever is earlier.
+ * Returns when an entry became stale. For a finished Job, that's when it finished. Nothing records when a Job was
+ * deleted, so we then use the time when we first saw the entry, or when it began to block a run if that's earlier.
  */
-function staleSince(
+function estimateStaleSince(
   cronJob: DeepReadonly<CronJob>,
   { entry, job }: ActiveRun,
   cluster: ClusterView,
@@ -92,7 +97,10 @@ function staleSince(
   return blockedSince(cronJob, cluster, cluster.seenSince(...state), now) ?? observed;
 }
 
-/** Returns when the blocked run was due, if that was before `seenMs` whatever the zone of the controller is. */
+/**
+ * Returns when the blocked run was due, provided that this was before `seenMs` in every time zone that the controller
+ * might use.
+ */
 function blockedSince(
   cronJob: DeepReadonly<CronJob>,
   cluster: ClusterView,
@@ -112,7 +120,7 @@ function entryLine({ entry, job }: ActiveRun): string {
   return `status.active: Job ${quoted(entry.name)} with UID ${quoted(entry.uid)} ${job ? "has finished" : "does not exist"}`;
 }
 
-function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): RawFinding | undefined {
+function findMissingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): RawFinding | undefined {
   // The controller records no run while a CronJob is suspended, and the missing entry blocks nothing.
   if (cronJob.spec.suspend) return undefined;
   const { active = [], lastScheduleTime } = cronJob.status;

@@ -1,3 +1,8 @@
+// Reports a CronJob that has gone too long without a success, whatever the reason.
+//
+// Suppose that someone suspends a nightly backup and forgets about it. No run fails and none is overdue, but with a
+// limit of 26h in its annotation, this check still warns. Only the user knows the right limit, so it reports nothing
+// without an annotation or a threshold.
 import { bareValue, formatDuration, parseDuration } from "../../library/base/index.ts";
 import type { CronJob, DeepReadonly } from "../../library/kube/index.ts";
 import {

@@ -1,3 +1,9 @@
+// Reports a Job whose outcome is decided, but which never gets its final condition. success-not-recorded.ts shares this
+// logic.
+//
+// Suppose that a Job exceeds its deadline and gets `FailureTarget`, but one of its pods is on a dead node. `Failed` is
+// only added once that pod is gone. If a pod explains the delay like this, the finding is a warning. If none does, we
+// blame the Job controller, and it's critical.
 import { oneLine, pluralize } from "../../library/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
@@ -29,6 +35,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import { describeOverduePods } from "./pod-not-terminating.ts";
 
+/** How long the final condition may be missing before the finding becomes a warning or critical. */
 const GRACE_MS = 5 * 60_000;
 
 export const failureNotRecorded: Check<Job> = {
@@ -79,9 +86,9 @@ export function endingCheck(
       const pods = cluster.podsOf(job.metadata.uid);
       const uncounted = countUncounted(job);
       const line = statusLine(job, decided);
-      const held = heldByPod(pods, cluster, now) ?? (result === "failed" ? inGrace(pods, decided, now) : undefined);
+      const held = findBlockingPod(pods, cluster, now) ?? (result === "failed" ? reportPodInGrace(pods, decided, now) : undefined);
       if (held) {
-        // The failure is as old as its condition, whatever its pods do.
+        // Date the finding from the failure itself, even if the pod only got stuck later.
         const isOlder = result === "failed" && since && since.sinceMs < held.sinceMs;
         return {
           ...held,
@@ -127,7 +134,7 @@ function statusLine(job: DeepReadonly<Job>, { type, reason = "no reason" }: Deep
   return `${nameOf("Job", job)}: ${type}=True (${oneLine(reason)}), terminating ${job.status.terminating ?? 0}, uncounted ${countUncounted(job)}`;
 }
 
-function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
+function findBlockingPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
   const lost = lostNodeOf(pods, cluster, now);
   if (lost) return { reason: "PodsTerminating", ...lost };
   const lingering = inGraceUntil(pods, now) === undefined ? lingeringPods(pods, now) : [];
@@ -136,7 +143,7 @@ function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now
 }
 
 /** Reports a failed Job whose pod is in its grace period. That may last hours, and nothing else shows the failure meanwhile. */
-function inGrace(
+function reportPodInGrace(
   pods: readonly DeepReadonly<Pod>[],
   failure: DeepReadonly<Condition>,
   now: number,

@@ -1,3 +1,9 @@
+// Reports a failed Job until a later run of the same work has finished.
+//
+// Suppose that a CronJob fails at 09:00, 09:10 and 09:20. Only the last Job gets a finding, which says that three runs
+// failed and dates from the first failure. Work that runs this often gets some time to succeed before it alerts
+// (`judgeByRhythm`). This file keeps no state: the history comes from the remaining Jobs, the CronJob's status and
+// `cluster.recordOf`.
 import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type Pod } from "../../library/kube/index.ts";
 import { type RawFinding, rfc3339, warningAfter } from "../../cluster/findings/index.ts";
 import {
@@ -84,7 +90,7 @@ export const jobFailed: Check<Job> = {
     const record = cluster.recordOf(job, workloadOf(job).provenKey);
     if (hasLaterRun(job, run, record, cluster)) return undefined;
     const pods = cluster.podsOf(job.metadata.uid);
-    const failure = firstCause(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
+    const failure = pickRootFailure(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
     const readsEvents = needsEvents({ condition, failure });
     const words = readsEvents ? cluster.failureEventOf(job) : undefined;
@@ -122,14 +128,20 @@ function describeStreak(streak: FailureStreak, last: Pick<RawFinding, "message" 
   };
 }
 
-/** A pod that the deadline stops may also use up the `backoffLimit`, which then becomes the reason of the final condition. */
+/**
+ * Checks both conditions for the deadline. The pod that it kills may also use up the `backoffLimit`, which then becomes
+ * the reason of the final condition.
+ */
 function deadlineField(job: DeepReadonly<Job>): Pick<RawFinding, "hitDeadline"> {
   const hasHit = ["Failed", "FailureTarget"].some((type) => conditionOf(job, type)?.reason === "DeadlineExceeded");
   return hasHit ? { hitDeadline: true } : {};
 }
 
-/** Indexes that wait for one that has failed for good run into their deadline, so the crash of that index is the cause. */
-function firstCause(
+/**
+ * Picks the failure to report for an Indexed Job. If one index fails for good, the others may wait for it until they
+ * hit their deadline. The first crash is then the cause, rather than the last failure.
+ */
+function pickRootFailure(
   { status: { failedIndexes } }: DeepReadonly<Job>,
   pods: readonly DeepReadonly<Pod>[],
   last: PodFailure | undefined,
@@ -160,7 +172,10 @@ function hasLaterRun(
   return latestMs([cronJobOf(job, cluster)?.status.lastSuccessfulTime]) > Math.max(run.endMs, lastSuccessMs);
 }
 
-/** A CronJob's schedule and status also show the runs from before the record began, and successes that it has missed. */
+/**
+ * Returns the current streak of failures, from our record or from the CronJob, whichever is longer. A CronJob's
+ * schedule and status also reveal runs from before our record began, and successes that we missed.
+ */
 function findStreak(
   job: DeepReadonly<Job>,
   recorded: FailureStreak | undefined,
@@ -182,7 +197,10 @@ interface FailureContext {
   readonly cluster: ClusterView;
 }
 
-/** Says whether and when the failure should alert. Unlike the finding, that also follows the Jobs that only seem to do the same work. */
+/**
+ * Decides whether and when the failure should alert. The finding is only cleared by a Job that certainly does the same
+ * work, but the alert also takes into account Jobs that merely appear to, such as those with similar generated names.
+ */
 function judgeByRhythm(
   job: DeepReadonly<Job>,
   run: FinishedRun,

@@ -1,3 +1,8 @@
+// Reports an owner whose status contradicts its Job.
+//
+// Suppose that a Job fails, but the operator misses the event, so its custom resource says "Provisioning" forever. We
+// only compare the two once they should agree: the status must describe the current generation, and none of the
+// relevant Jobs may still be running.
 import { type DeepReadonly, type Job, resources } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
@@ -56,7 +61,7 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
       if (isBehind(owner)) return undefined;
       const found =
         finishedActiveJob(owner, rules, cluster) ??
-        differsFromJob(owner, rules, cluster) ??
+        compareWithNewestJob(owner, rules, cluster) ??
         conflictingConditions(owner, rules);
       if (!found) return undefined;
       const { generation = "not set" } = owner.metadata;
@@ -96,7 +101,7 @@ function finishedActiveJob(
   return { ...finished, reason: "ActiveJobFinished", status: `${rules.activeJob} ${name}`, fact: endText(job), job };
 }
 
-function differsFromJob(
+function compareWithNewestJob(
   owner: DeepReadonly<OwnerObject>,
   rules: OwnerRules,
   cluster: ClusterView,
@@ -108,13 +113,13 @@ function differsFromJob(
   const [newest] = jobs;
   if (!newest || jobs.some(isRunning)) return undefined;
   const finished = finishedSince(newest);
-  const reason = finished && mismatchReason(phase, newest, finished);
+  const reason = finished && classifyMismatch(phase, newest, finished);
   const since = latestOf(finished, phase.since);
   if (reason === undefined || !since) return undefined;
   return { ...since, reason, status: phase.text, fact: endText(newest), job: newest };
 }
 
-function mismatchReason({ phase, since }: OwnerPhase, job: DeepReadonly<Job>, finished: Since): string | undefined {
+function classifyMismatch({ phase, since }: OwnerPhase, job: DeepReadonly<Job>, finished: Since): string | undefined {
   const hasFailed = conditionOf(job, "Failed") !== undefined;
   if (phase === "ready") return hasFailed ? "ReadyWithFailedJob" : undefined;
   // A status that changed after the Job had finished is about the next step.

@@ -1,3 +1,8 @@
+// Reports locks that nobody is going to release. There are three cases:
+//
+// A Job takes a Lease as a lock and crashes, so every later run waits for it (`checkHolder`). A leader stops renewing
+// its Lease while its pod keeps running, and no replica takes over (`checkLeader`). Or an owner's condition quotes a
+// Terraform state lock whose holder is gone (`staleLockOwner`). Heartbeat Leases aren't locks, so they're skipped.
 import { type DeepReadonly, isFinishedPod, type Lease, resources } from "../../library/kube/index.ts";
 import {
   changes,
@@ -71,7 +76,10 @@ const info: CheckInfo = {
   },
 };
 
-/** A change of a pod triggers no evaluation of its leases, so evaluate those that a pod holds periodically. */
+/**
+ * A pod change doesn't trigger an evaluation of its Leases, so a Lease that a pod may hold is rechecked at this
+ * interval.
+ */
 const REEVALUATE_MS = 5 * 60_000;
 
 /** Even with watches, the events of two resource types can arrive this far apart. */
@@ -93,7 +101,7 @@ export const staleLock: Check<Lease> = {
   evaluate(lease, cluster, now) {
     const leaseClass = leaseClassOf(lease);
     if (leaseClass === "heartbeat") return undefined;
-    return leaseClass === "election" ? expiredLeader(lease, cluster, now) : missingHolder(lease, cluster, now);
+    return leaseClass === "election" ? checkLeader(lease, cluster, now) : checkHolder(lease, cluster, now);
   },
 };
 
@@ -103,7 +111,7 @@ const OWNER_LABELS = {
   name: "captf.infrastructure.cluster.x-k8s.io/owner-name",
 };
 
-function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
+function checkHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
   const holder = holderOf(lease, cluster, now);
   if (holder === undefined || typeof holder === "string") return undefined;
   if (now < confirmedFrom(lease, cluster, now)) return undefined;
@@ -124,12 +132,15 @@ function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
   };
 }
 
-/** A holder releases its lock just before it ends, so only a read of the Lease from after its end shows that the lock is stale. */
+/**
+ * Returns the time from which a missing holder counts. A holder releases its lock just before it exits, so we may see
+ * the exit first. The lock is only stale if our view of the Lease is at least as recent as that.
+ */
 function confirmedFrom(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): number {
   return cluster.seenSince(lease, "missing holder", lease.spec.holderIdentity ?? "", now) - WATCH_SKEW_MS;
 }
 
-function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
+function checkLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
   const expiry = leaseExpiry(lease);
   const from = leaderFrom(lease);
   if (!expiry || from === undefined || now < from) return undefined;
@@ -175,8 +186,9 @@ function isAlwaysHeld({ metadata }: DeepReadonly<Lease>): boolean {
 }
 
 /**
- * Returns when to check an election. For most leases, this needs a lookup of the holder's pod. Undefined after a release: the component may
- * have been removed, or use another lease, as kube-scheduler does on OpenShift.
+ * Returns when to check an election. Most Leases need a lookup of the holder's pod, so we wait until the finding would
+ * be due. Returns undefined for a released Lease, because the component may have been removed, or may use another
+ * Lease, as kube-scheduler does on OpenShift.
  */
 function leaderFrom(lease: DeepReadonly<Lease>): number | undefined {
   if (!lease.spec.holderIdentity) return undefined;
@@ -212,7 +224,7 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
     evaluate(owner, cluster, now) {
-      const lock = lockOf(owner);
+      const lock = findStateLock(owner);
       if (!lock || now - lock.sinceMs <= HOLDER_GRACE_MS) return undefined;
       const { namespace = "" } = owner.metadata;
       const state = holderPodState([lock.pod], namespace, lock, cluster);
@@ -238,7 +250,7 @@ interface StateLock extends Since {
   readonly text: string;
 }
 
-/** Only this much of a condition is searched, to limit the time. */
+/** Only this many characters of a condition are searched, which bounds the time that the patterns can take. */
 const MAX_LENGTH = 4_000;
 
 const LOCKED = /StateLocked|LockOrphaned|acquiring the state lock/i;
@@ -247,7 +259,7 @@ const LOCKED = /StateLocked|LockOrphaned|acquiring the state lock/i;
 const WHO = /\bWho:\s*\S{0,253}?@([a-z0-9][a-z0-9.-]{0,252})/;
 const CREATED = /\bCreated:\s*(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2}:\d{2})(?:\.\d{1,9})?(?: ?\+0000(?: UTC)?|Z)/;
 
-function lockOf(owner: DeepReadonly<OwnerObject>): StateLock | undefined {
+function findStateLock(owner: DeepReadonly<OwnerObject>): StateLock | undefined {
   for (const condition of conditionsOf(owner)) {
     const { type, reason = "", message = "" } = condition;
     const text = `${type} ${reason} ${message}`.slice(0, MAX_LENGTH);

@@ -1,15 +1,21 @@
-// Lets `crash-loop` warn before its threshold if a Job is about to fail. Most Jobs fail sooner than that, and their logs may be deleted.
+// Lets `crash-loop` warn before its threshold when a Job is about to fail.
+//
+// Suppose that a container with `restartPolicy: OnFailure` crashes right after every start. The Job may use up its
+// `backoffLimit` before the threshold is reached, and its pod is then deleted, along with the log. So we warn once more
+// than half of the retries are gone, or after repeated OOM kills.
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { RawFinding } from "../../cluster/findings/index.ts";
 import type { RestartingContainer, PodRetries } from "../../cluster/objects/index.ts";
 
 type EarlyWarning = Pick<RawFinding, "earlyWarning">;
 
-/** The numbers per parallel pod that cause no early warning. */
+/** How many failures and OOM kills per parallel pod are tolerated without an early warning. */
 const NORMAL_FAILURES = 2;
 const NORMAL_OOM_KILLS = 1;
 
-/** Below this `backoffLimit`, the delays between the retries add up to minutes. */
+/**
+ * With a `backoffLimit` below this, the retry delays only add up to minutes, so the warning is marked as `endsSoon`.
+ */
 const LASTING_LIMIT = 10;
 
 /** Warns of restarts near `backoffLimit`, or of repeated OOM kills. Restarts count only with `restartPolicy: OnFailure`. */
@@ -47,7 +53,7 @@ function warning(
   return { earlyWarning: { reason, message, ...(backoffLimit < LASTING_LIMIT && { endsSoon: true }) } };
 }
 
-/** Counts the restarts, plus one for each container that has failed and does not run again yet. */
+/** Counts the restarts, plus one for each container that has failed and isn't running again yet. */
 function countFailures(containers: readonly RestartingContainer[]): number {
   return containers.reduce((sum, { restarts, recoveredMs }) => sum + restarts + Number(recoveredMs === undefined), 0);
 }

@@ -1,3 +1,8 @@
+// Reports a pod that keeps running after its work is done.
+//
+// Suppose that a migration exits with code 0, but the injected istio-proxy runs on, so the Job never completes. A pod
+// doesn't say which container is the main one, so we guess from their order and names. If the main one seems to be the
+// one that's still running, the finding is only `info`.
 import { oneLine } from "../../library/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../library/kube/index.ts";
 import {
@@ -28,7 +33,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** For a pod whose main container still runs. It may hang or do its work, so the finding raises no alert. */
+/** The thresholds while the main container is still running. It may be stuck or just busy, so this never alerts. */
 const MAY_WORK: AgeThresholds = infoAfter(60 * 60_000);
 
 export const sidecarNotExiting: Check<Job> = {
