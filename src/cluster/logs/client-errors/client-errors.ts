@@ -1,4 +1,11 @@
-// Finds the errors of Kubernetes clients in a controller's log, such as a failing watch, and merges the repetitions of each.
+// Finds Kubernetes client errors in a controller's log, and merges the repeats of each one.
+//
+// Suppose that an operator logs "Failed to watch" every 30 s for an hour. That becomes one `ClientError`, with the
+// first and last time, the number of attempts, and the longest pause between them. The pauses tell us when the next
+// repeat would be due, so a caller can tell whether the error has stopped (`nextRetryWithin`).
+//
+// This file keeps no state. `keptErrors` drops an error when a later line shows a recovery from the same activity, or
+// when newer errors push it out.
 import { type ApiRefusal, refusalIn } from "../../profiles/index.ts";
 import { isFrame, lineShape } from "../excerpt/folding.ts";
 import { type OwnWords, ownWordsOf } from "./own-words.ts";
@@ -21,7 +28,7 @@ export interface TimedLine {
   readonly text: string;
 }
 
-/** An error with its repetitions. `at` and `text` are those of the last one. */
+/** An error and its repeats. `at` and `text` come from the last one. */
 export interface ClientError extends TimedLine {
   readonly activity: ClientActivity;
   readonly refusal: ApiRefusal | undefined;
@@ -30,33 +37,44 @@ export interface ClientError extends TimedLine {
   /** The latest objects whose reconcile has logged it, as NAMESPACE/NAME or NAME. */
   readonly subjects: readonly string[];
   readonly firstAt: number;
-  /** Lines that follow each other at once count as one attempt. */
+  /** How often the client has tried. Lines that are logged in quick succession count as one attempt. */
   readonly attempts: number;
   readonly longestPauseMs: number;
 }
 
-/** controller-runtime tries again after at most 1,000 seconds. */
+/**
+ * controller-runtime's backoff is capped at 1,000 seconds, so a reconcile that still fails logs again within this time.
+ */
 export const LONGEST_RETRY_MS: number = 20 * 60_000;
 /** Clients try a watch or a Lease again at least once a minute, after a request that may time out. */
 const LONGEST_CLIENT_RETRY_MS = 3 * 60_000;
+/** The least time that we wait for a repeat, however short the pauses have been so far. */
 const MIN_PATIENCE_MS = 90_000;
-/** A backoff doubles, and has jitter. */
+/** How much longer than the longest pause so far the next one may be. A backoff doubles, and adds jitter. */
 const BACKOFF_FACTOR = 2.5;
+/** Repeats within one window of this length count as a single attempt. */
 const SAME_ATTEMPT_MS = 2_000;
+/** Only this many characters of a message are searched, which bounds the time that the patterns can take. */
 const MAX_SEARCHED = 4_000;
-/** The lines of a stack trace are written at once. */
+/** A stack trace is written all at once, so an exception only belongs to an error that was logged within this time. */
 const SAME_RECORD_MS = 1_000;
+/** The most exception lines to keep from one stack trace. */
 const MAX_EXCEPTIONS = 8;
+/** Unrecognized errors are told apart by this many characters at their start. */
 const SHAPE_LENGTH = 100;
+/** The most objects to remember per error. The latest ones are kept. */
 const MAX_SUBJECTS = 20;
-/** Of each of these: failed reconciles, errors in unknown words, and the rest. */
+/**
+ * How many errors to keep in each of three groups: those about one object, unrecognized ones, and the rest. That way, a
+ * flood of failing reconciles can't push out a failing watch.
+ */
 const MAX_KEPT = 40;
 
 /** fabric8, Kopf and kube-rs print the Status after its message, which would push that out of a shortened line. */
 const REPEATED_STATUS = / Received status: Status\(.*|, \{'kind': 'Status'.*| \((?:Status|ErrorResponse) \{ status: .*/;
 const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
 
-/** For these activities, quoted text is not searched, because a client reports them in its own words. */
+/** A client reports these activities in its own words, so we ignore quoted text, which could come from a user. */
 const OF_CLIENT: ReadonlySet<ClientActivity> = new Set(["watch", "lease", "panic", "throttled"]);
 
 /** A line, with the exceptions of its stack trace. */
@@ -68,7 +86,7 @@ interface LogEntry extends OwnWords {
 
 /** Returns the errors in the lines, oldest first. Their text is not masked. */
 export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientError[] {
-  return keptErrors(logEntries(lines).flatMap((entry) => errorIn(entry) ?? []));
+  return keptErrors(logEntries(lines).flatMap((entry) => classifyEntry(entry) ?? []));
 }
 
 function logEntries(lines: readonly TimedLine[]): readonly LogEntry[] {
@@ -116,7 +134,7 @@ function refusalAmong(parts: readonly string[]): ApiRefusal | undefined {
   return parts.map(refusalIn).find(Boolean);
 }
 
-function errorIn(entry: LogEntry): ClientError | undefined {
+function classifyEntry(entry: LogEntry): ClientError | undefined {
   const { at, subject } = entry;
   const parts = searchedTexts(entry);
   const row = matchSignature(entry, parts);
@@ -125,7 +143,7 @@ function errorIn(entry: LogEntry): ClientError | undefined {
   const activity = isOfReconcile ? "reconcile" : row.activity;
   const isOfCache = activity === "watch" || activity === "lease";
   const trust = isOfReconcile ? "attempt" : (row.trust ?? "attempt");
-  const failure = isOfCache || activity === "request" ? failureIn(entry, parts, row) : NO_FAILURE;
+  const failure = isOfCache || activity === "request" ? classifyFailure(entry, parts, row) : NO_FAILURE;
   if (trust === "recovery" && failure.trust === "claim") return undefined;
   return {
     text: quoteOf(entry),
@@ -150,10 +168,10 @@ interface ClientFailure extends Pick<ClientError, "refusal" | "obstacle"> {
 
 const NO_FAILURE: ClientFailure = { refusal: undefined, obstacle: undefined };
 
-function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): ClientFailure {
+function classifyFailure(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): ClientFailure {
   const words = parts.join(": ");
   const isRequest = activity === "request";
-  // The line of a client has no values but its own.
+  // A client's own line contains no user data, so for a watch or a Lease, all of it can be searched.
   const refusal = refusalAmong(isRequest ? parts : [...parts, entry.line]);
   if (!refusal && needs === "refusal") {
     const text = quoteOf({ ...entry, exceptions: [...entry.values] });
@@ -165,7 +183,7 @@ function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs 
   return { refusal, obstacle, ...(isClaim && { trust: "claim" }) };
 }
 
-/** The message, and the exception with a refusal or else the last one. */
+/** Returns the text to show: the message, plus the exception that has a refusal, or else the last exception. */
 function quoteOf({ text, exceptions }: LogEntry): string {
   const exception = refusalIn(text) ? undefined : (exceptions.find(refusalIn) ?? exceptions.at(-1));
   const parts = exception === undefined || text.includes(exception) ? [text] : [text, exception];
@@ -196,7 +214,7 @@ export function keptErrors(errors: readonly ClientError[]): readonly ClientError
   const all = [...kept.values()];
   const byKind = Map.groupBy(all, (error) => (error.activity === "other" ? "other" : isOfOneObject(error)));
   const latest = new Set([...byKind.values()].flatMap((some) => some.slice(-MAX_KEPT)));
-  // The copy does not keep the text of a whole response in memory.
+  // Copy the errors, because their substrings would otherwise keep the whole log response in memory.
   return structuredClone(all.filter((error) => latest.has(error)));
 }
 
@@ -213,7 +231,10 @@ function errorKey(error: ClientError): string {
   return JSON.stringify([activity, refusal, obstacle, trust, subject, shape]);
 }
 
-/** A webhook or a connection also fails for a moment in a healthy cluster, so two such failures may have nothing in common. */
+/**
+ * Whether the error continues an earlier one. Webhooks and connections also fail briefly in a healthy cluster, so those
+ * failures only count as one if they follow the client's retry rhythm.
+ */
 function isRepetition(error: ClientError, earlier: ClientError): boolean {
   const mayPass = error.activity !== "panic" && !isOfOneObject(error) && !isAboutPermission(error);
   return error.firstAt - earlier.at <= (mayPass ? nextRetryWithin(earlier) : longestRetryOf(error));
@@ -225,7 +246,7 @@ function isAboutPermission({ refusal, obstacle }: ClientError): boolean {
 
 function mergeRepetition(earlier: ClientError, error: ClientError): ClientError {
   const pauseMs = error.firstAt - earlier.at;
-  // A flood of lines has no pauses.
+  // Compare fixed windows instead of the gap between lines, or a continuous flood would count as one attempt forever.
   const isNewAttempt = Math.floor(error.firstAt / SAME_ATTEMPT_MS) > Math.floor(earlier.at / SAME_ATTEMPT_MS);
   return {
     ...error,

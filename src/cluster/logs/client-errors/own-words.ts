@@ -1,4 +1,8 @@
-// Separates the message and error of a log line from the objects that it prints, whose text users choose and could imitate an error.
+// Separates a log line's own message and error from the objects that it prints.
+//
+// Suppose that an operator logs a whole object, and one of its annotations says "Failed to watch". Users choose that
+// text, so it must not count as the operator's error. We parse the common log formats (JSON, zap's console format and
+// klog), and take only the message, the error and the name of the reconciled object.
 import { isRecord, parseJson } from "../../../library/base/index.ts";
 import { type LineFields, type LogRecord, parseLogLine, traceIn } from "../../../formats/log-lines/index.ts";
 
@@ -10,7 +14,7 @@ export interface OwnWords {
   readonly level: LogRecord["level"];
   /** The lines of a stack trace in one of its fields. */
   readonly trace: readonly string[];
-  /** For an error or a warning in JSON: the lines of its texts, which may quote an object. */
+  /** For a JSON line above the info level: the lines of its string values, which may quote an object. */
   readonly values: readonly string[];
 }
 
@@ -26,6 +30,7 @@ const JAVA_OBJECT = /ResourceID\{name='([a-z\d.-]{1,253})', namespace='([a-z\d-]
 /** `KIND.VERSION.GROUP/NAME.NAMESPACE`. The name of a cluster-scoped object is misread if it has a dot. */
 const KUBE_RS_OBJECT =
   /\b[A-Z]\w{0,62}\.v\d\w{0,20}\.[a-z\d.-]{0,253}\/([a-z\d.-]{1,253}?)(?:\.([a-z\d-]{1,63}))?(?![\w.-])/;
+/** How many levels of a JSON line are searched for strings. */
 const MAX_DEPTH = 4;
 /** Fields that are skipped, because the users of an object choose their content. */
 const OF_OBJECT = /^(?:spec|metadata|data|object)$/i;

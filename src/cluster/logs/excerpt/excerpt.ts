@@ -1,4 +1,9 @@
-// Picks up to five lines of a container's log for a finding. Errors score by their kind, and lose by distance from the end and repetition.
+// Picks up to five lines from a container's log to show in a finding.
+//
+// Suppose that a program logs a connection error, then a stack trace, then "shutting down". The last five lines would
+// miss the point. So we take the likely cause and the last line, and fill up with the best-scoring others. A line
+// scores by its kind, and loses points for being far from the end or repeated later. The weights below only have
+// meaning relative to each other.
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, lineShape } from "./folding.ts";
 import { complaintInWords, classifyLine, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
@@ -7,6 +12,7 @@ import { indexOfCause } from "./cause-line.ts";
 
 const MAX_EXCERPT_LINES = 5;
 
+/** The base score for each kind of line. */
 const STRENGTHS: Readonly<Partial<Record<LineKind, number>>> = {
   crash: 6,
   fatal: 5,
@@ -15,16 +21,16 @@ const STRENGTHS: Readonly<Partial<Record<LineKind, number>>> = {
   summary: 3,
   vague: 2,
 };
-/** A complaint that is indented, retried or only a warning has this much less. */
+/** The penalty for a complaint that's indented, retried or only a warning. */
 const ASIDE_LOSS = 1.5;
-/** Words that are too common to name a cause, but many programs complain in no others. */
+/** These words are too common to identify a cause, but many programs use nothing stronger when they complain. */
 const NEGATION = /\b(?:no|not|bad|un(?:defined|known|expected))\b|n't\b/;
 const NEGATION_STRENGTH = 3;
-/** The lines after a complaint often continue it, and have its strength less this. */
+/** The two lines after a complaint often continue it, so they inherit its score, minus these penalties. */
 const CONTINUATION_LOSSES = [1.5, 2];
-/** For each doubling of the distance from the end. */
+/** The penalty for each doubling of the distance from the end of the log. */
 const DISTANCE_LOSS = 0.75;
-/** For a line that a later one repeats with other numbers. */
+/** The penalty for a line that's repeated later with different numbers. */
 const SIMILARITY_LOSS = 5;
 
 /** The chosen lines. Their texts are not masked after decoding, and not shortened. */
@@ -37,7 +43,10 @@ export interface Excerpt {
   readonly position: number;
 }
 
-/** Returns the excerpt, or undefined for an empty log. Unless the container `hasFailed` by itself, it has the last lines and no cause. */
+/**
+ * Returns the excerpt, or undefined for an empty log. If the container didn't fail by itself (`hasFailed` is false),
+ * there's no cause to look for, and the excerpt is simply the last lines.
+ */
 export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt | undefined {
   const whole = recordsOf(log);
   const records = whole.map(({ text, level }): LogRecord => ({ text: text.slice(0, MAX_EXAMINED), level }));
@@ -52,7 +61,7 @@ export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt |
   const [first = last] = quoted;
   const line = { text: quoted.map(textOf).join(" "), isCause: cause !== undefined };
   const chosen = new Map([[first, line.text]]);
-  for (const index of hasFailed ? [last, ...ranked(records, kinds, folded)] : folded.toReversed()) {
+  for (const index of hasFailed ? [last, ...rankLines(records, kinds, folded)] : folded.toReversed()) {
     if (chosen.size === MAX_EXCERPT_LINES) break;
     const text = textOf(index);
     // A wrapper often repeats the message of what it wraps.
@@ -63,7 +72,7 @@ export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt |
   return { lines, line, position: whole[first]?.line ?? 0 };
 }
 
-/** The first line of a panic of Rust, or only the name of an exception, has its message in the next one. */
+/** Adds the next line if this one only introduces the message, as a Rust panic or a bare exception name does. */
 function withMessage(records: readonly LogRecord[], index: number): readonly number[] {
   const head = records[index]?.text.trim() ?? "";
   const next = records.findIndex(({ text }, other) => other > index && text.trim() !== "");
@@ -73,14 +82,14 @@ function withMessage(records: readonly LogRecord[], index: number): readonly num
 }
 
 /** Sorts the `folded` indexes, the most telling first. */
-function ranked(
+function rankLines(
   records: readonly LogRecord[],
   kinds: readonly LineKind[],
   folded: readonly number[],
 ): readonly number[] {
   const lines = folded.map((index) => {
     const { text, level } = records[index] as LogRecord;
-    const strength = strengthOf(text, kinds[index] ?? "other");
+    const strength = scoreLine(text, kinds[index] ?? "other");
     return { index, level, strength, shape: lineShape(text) };
   });
   const lastOfShape = new Map(lines.map(({ shape, index }) => [shape, index]));
@@ -95,7 +104,7 @@ function ranked(
   return scored.toSorted((a, b) => b.score - a.score).map(({ index }) => index);
 }
 
-function strengthOf(text: string, kind: LineKind): number {
+function scoreLine(text: string, kind: LineKind): number {
   const aside = (STRENGTHS[complaintInWords(text) ?? "other"] ?? 0) - ASIDE_LOSS;
   const negation = kind !== "progress" && NEGATION.test(text) ? NEGATION_STRENGTH : 0;
   return STRENGTHS[kind] ?? Math.max(aside, negation);

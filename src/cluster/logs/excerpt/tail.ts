@@ -1,11 +1,17 @@
+// Keeps the end of a container's log, and prepares it for display.
+//
+// We keep far more than we show, because the cause may be followed by a stack trace of 200 lines. The oldest lines are
+// dropped once either limit is reached. Secrets are masked before a line is shortened, so that a cut can't keep one
+// from being recognized.
 import { parseJson } from "../../../library/base/index.ts";
 import { type ContainerLog, shortened } from "../../findings/index.ts";
 import { masked } from "../../../formats/mask/index.ts";
 import { excerptOf } from "./excerpt.ts";
 import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "../reading/lines.ts";
 
-/** A stack trace of Java or Go can be this long. */
+/** The most lines to keep. A Java or Go stack trace can be this long. */
 export const MAX_LINES = 300;
+/** The most characters to keep, which bounds the memory if the lines are very long. */
 const MAX_CHARACTERS = 256 * 1_024;
 const SHOWN_LINES = 20;
 const MAX_SHOWN_LENGTH = 1_000;
@@ -53,7 +59,10 @@ export function withText(log: ContainerLog, all: readonly string[]): ContainerLo
   return { ...log, lines, line, excerpt: excerpt.lines.map(asQuote) };
 }
 
-/** A long line of JSON loses the middle of its longest texts, because its own middle often has the error. */
+/**
+ * Shortens a line for display. In JSON, the error is often in the middle of the line, so we shorten the longest strings
+ * instead, a little more on each attempt.
+ */
 function shownLine(line: string): string {
   if (line.length <= MAX_SHOWN_LENGTH || !parseJson(line)) return shortened(line, MAX_SHOWN_LENGTH);
   const cutTo = (length: number): string =>
@@ -64,7 +73,7 @@ function shownLine(line: string): string {
   return attempts.find(({ length }) => length <= MAX_SHOWN_LENGTH) ?? shortened(line, MAX_SHOWN_LENGTH);
 }
 
-/** The last lines. If a long stack trace has pushed the cause out of them, that comes first. */
+/** Returns the last lines. If a long stack trace has pushed the cause out of them, the cause is shown first. */
 function shownLines(all: readonly string[], cause: number | undefined): readonly string[] {
   if (cause === undefined || cause >= all.length - SHOWN_LINES) return all.slice(-SHOWN_LINES);
   const end = all.slice(2 - SHOWN_LINES);

@@ -57,7 +57,7 @@ function findStepOnNode(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   if (!hasSandbox && [...initContainerStatuses, ...containerStatuses].every(isUntouched)) {
     return { pod, step: "sandbox", since };
   }
-  return findContainerStep(pod, latestOf(since, hasSandbox ? lastTransition(pod, "PodReadyToStartContainers") : undefined));
+  return containerStep(pod, latestOf(since, hasSandbox ? lastTransition(pod, "PodReadyToStartContainers") : undefined));
 }
 
 function unscheduledStep(pod: DeepReadonly<Pod>): WaitingPod {
@@ -71,7 +71,7 @@ function isGated(pod: DeepReadonly<Pod>): boolean {
 }
 
 /** Finds the step of a pod that's past its sandbox. `ready` is the earliest time at which a container could start. */
-function findContainerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): WaitingPod | undefined {
+function containerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): WaitingPod | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const init = currentInitContainer(pod);
   const container = init ?? containerStatuses.find((status) => isDue(pod, status));

@@ -17,7 +17,7 @@ const NO_DETAILS = { items: [], problem: "a recording has none" };
 interface RecordedScope {
   /** By UID. */
   readonly objects: Map<string, Digest>;
-  /** The UIDs of the undecodable objects. "" represents those of the list. */
+  /** The UIDs of the undecodable objects, with "" for any that were in the list. The next list resets this. */
   readonly undecodable: Set<string>;
   /** Since when its changes have been missing, and why. The next line without a problem clears this. */
   failure: { readonly at: number; readonly problem: string } | undefined;
