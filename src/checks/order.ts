@@ -1,3 +1,8 @@
+// Lists which checks run on each kind of object, and in which order.
+//
+// Several checks often match at once. A Job whose pod can't pull its image is also making no progress, but `image-pull`
+// comes first, because it names the cause. So put a new check before any vaguer one that would match the same Job. A
+// check only gets into the `checks` list if it's in one of these orders. `CheckStage` explains the flags.
 import { compareText } from "../library/base/index.ts";
 import {
   controllerOf,

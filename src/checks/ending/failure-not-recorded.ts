@@ -86,7 +86,7 @@ export function endingCheck(
       const pods = cluster.podsOf(job.metadata.uid);
       const uncounted = countUncounted(job);
       const line = statusLine(job, decided);
-      const held = findBlockingPod(pods, cluster, now) ?? (result === "failed" ? reportPodInGrace(pods, decided, now) : undefined);
+      const held = heldByPod(pods, cluster, now) ?? (result === "failed" ? inGrace(pods, decided, now) : undefined);
       if (held) {
         // Date the finding from the failure itself, even if the pod only got stuck later.
         const isOlder = result === "failed" && since && since.sinceMs < held.sinceMs;
@@ -134,7 +134,7 @@ function statusLine(job: DeepReadonly<Job>, { type, reason = "no reason" }: Deep
   return `${nameOf("Job", job)}: ${type}=True (${oneLine(reason)}), terminating ${job.status.terminating ?? 0}, uncounted ${countUncounted(job)}`;
 }
 
-function findBlockingPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
+function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
   const lost = lostNodeOf(pods, cluster, now);
   if (lost) return { reason: "PodsTerminating", ...lost };
   const lingering = inGraceUntil(pods, now) === undefined ? lingeringPods(pods, now) : [];
@@ -143,7 +143,7 @@ function findBlockingPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterVie
 }
 
 /** Reports a failed Job whose pod is in its grace period. That may last hours, and nothing else shows the failure meanwhile. */
-function reportPodInGrace(
+function inGrace(
   pods: readonly DeepReadonly<Pod>[],
   failure: DeepReadonly<Condition>,
   now: number,

@@ -1,4 +1,8 @@
-// For `image-pull`: detects that the image is already corrected in the CronJob. A Job keeps its old template, so it still fails.
+// Lets `image-pull` notice that the image has already been corrected in the CronJob.
+//
+// Suppose that someone fixes a mistyped tag. The stuck Job keeps its old template, so it goes on failing. We can't
+// simply compare the two strings, because a webhook may have pointed the pod at a mirror or pinned a digest, and that
+// isn't a correction.
 import type { CronJob, DeepReadonly, Pod } from "../../library/kube/index.ts";
 
 /** Returns the image that has replaced the pod's `image` in the CronJob, if any. Webhooks may change the registry or add a digest. */
@@ -11,7 +15,7 @@ export function correctedImage(
   const images = [...containers, ...initContainers].map((one) => one.image ?? "");
   if (images.some((one) => mayBecome(one, image))) return undefined;
   const sameName = images.find((one) => nameAndTag(one)[0] === nameAndTag(image)[0]);
-  // A CronJob of the first generation has never been changed.
+  // A CronJob at generation 1 has never been edited, so a different image name must be a webhook's doing.
   if (sameName !== undefined || cronJob.metadata.generation === 1) return sameName;
   return sameIndex(image, pod.spec.containers, containers) ?? sameIndex(image, pod.spec.initContainers, initContainers);
 }
@@ -35,7 +39,10 @@ function mayBecome(inTemplate: string, inPod: string): boolean {
   return tag === podTag || (podDigest !== undefined && podTag === DEFAULT_TAG);
 }
 
-/** A mirror without folders joins the path and the name, as in `library-redis`. */
+/**
+ * Whether the pod's image name is the template's, perhaps with a prefix. A flat mirror turns `library/redis` into
+ * `library-redis`.
+ */
 export function isMirroredName(inPod: string, inTemplate: string): boolean {
   return inPod.endsWith(inTemplate) && !/[a-z\d]$/.test(inPod.slice(0, inPod.length - inTemplate.length));
 }

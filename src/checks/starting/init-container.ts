@@ -1,3 +1,8 @@
+// Reports a pod that's stuck in an init container.
+//
+// Suppose that an init container waits for a database that never comes up. If it just keeps running, the age counts
+// from its start. If it crashes and restarts, the age counts from when the pod first reached it, because each restart
+// would otherwise reset the clock.
 import { oneLine } from "../../library/base/index.ts";
 import {
   type ContainerStatus,
@@ -61,7 +66,7 @@ export const initContainer: Check<Job> = {
   evaluate(job, cluster) {
     const blocked = cluster
       .podsOf(job.metadata.uid)
-      .flatMap((pod) => blockedPod(pod) ?? [])
+      .flatMap((pod) => detectBlockedPod(pod) ?? [])
       .toSorted(bySinceAndPod);
     const [first] = blocked;
     if (!first) return undefined;
@@ -123,7 +128,7 @@ interface BlockedPod extends Since {
 }
 
 /** Returns the pod if its current init container runs or crashes. */
-function blockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
+function detectBlockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
   const current = isLeaving(pod) || isFinishedPod(pod) ? undefined : currentInitContainer(pod);
   if (!current) return undefined;
   const statuses = pod.status.initContainerStatuses ?? [];
@@ -147,7 +152,7 @@ function isCrashing({ state, restartCount = 0 }: DeepReadonly<ContainerStatus>):
   return restartCount > 0 || state?.terminated !== undefined || state?.waiting?.reason === "CrashLoopBackOff";
 }
 
-/** When the pod reached an init container, given those before it. Restarts do not change that. */
+/** Returns when the pod first reached an init container, given the ones before it. Restarts don't affect this. */
 function reachedSince(pod: DeepReadonly<Pod>, earlier: readonly DeepReadonly<ContainerStatus>[]): Since | undefined {
   return latestOf(
     podStart(pod),

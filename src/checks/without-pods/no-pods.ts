@@ -1,3 +1,8 @@
+// Reports a started Job that needs a pod, but isn't getting one.
+//
+// Having no pod is often normal: after a failure, the Job controller backs off for up to ten minutes. So the age counts
+// from the latest time at which a pod could have been due (`podDueSince`). We only blame the Job controller if we can
+// read the Job's events, and they show no attempt to create a pod.
 import { oneLine } from "../../library/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
@@ -31,6 +36,7 @@ import {
   warningAfter,
 } from "../../cluster/findings/index.ts";
 
+/** How long a pod may be overdue, on top of any backoff. */
 const GRACE_MS = 10 * 60_000;
 
 export const noPods: Check<Job> = {
@@ -80,7 +86,10 @@ export const noPods: Check<Job> = {
   },
 };
 
-/** Events are dropped under load, so their absence after a failed attempt does not prove that the Job controller has stopped. */
+/**
+ * Reports a Job whose last attempt to create a pod failed. This is only a warning, because events are dropped under
+ * load, so the lack of a newer one doesn't prove that the Job controller has stopped.
+ */
 function afterRejection(job: DeepReadonly<Job>, rejection: PodRejection): RawFinding {
   return {
     reason: "PodsNotCreated",
@@ -106,7 +115,10 @@ function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   );
 }
 
-/** Returns the latest end of the backoff after a pod that may have failed unseen. The end of a pod changes the Job's resourceVersion. */
+/**
+ * Returns the latest time at which the backoff can end if a pod failed without our seeing it. That failure would have
+ * changed the Job's resourceVersion, so we count from when we first saw the current one.
+ */
 function observedBackoffEnd(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
   const changed = cluster.unchangedSince(job, "no pods", job.metadata.resourceVersion, now);
   return { ...changed, sinceMs: changed.sinceMs + MAX_BACKOFF_MS };
