@@ -1,3 +1,8 @@
+// Builds the rows for Kubernetes' own Job and CronJob controllers in the controllers report.
+//
+// The Job checks already notice when these two stop. If new Jobs never start, for example, each gets a finding that
+// blames the Job controller, and this file sums those up. The row is only critical if several objects are waiting and
+// the controller has done nothing since, because one stuck Job doesn't prove that it's down.
 import { compareText } from "../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job, keyOf } from "../library/kube/index.ts";
 import { noAnswer } from "../checks/index.ts";

@@ -1,4 +1,8 @@
-// Finds the refusals of the API server that conditions and Events quote, if they are a fault of the program.
+// Finds API server refusals that a controller has quoted in conditions or Events.
+//
+// Suppose that an operator loses its permission to create Deployments, and copies the "forbidden" error into each
+// object's Ready condition. That explains why the objects are stuck, without reading any log. We leave out refusals
+// that are probably a user's mistake, such as one for a tenant's ServiceAccount.
 import { type DeepReadonly, type Event, isOfKubernetes, keyOf } from "../../library/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../cluster/logs/index.ts";
 import { firstMs, lastMs } from "../../cluster/objects/index.ts";
@@ -17,8 +21,9 @@ interface QuotedRefusal extends RefusalReport {
   readonly since: number;
 }
 
+/** Work that has been in progress for this long makes an object's Events worth reading. */
 const MIN_WORK_MS = 60_000;
-/** An object that has failed for longer gets no list of Events. */
+/** We stop reading an unready object's Events this long after its last change. */
 const RECENT_CHANGE_MS = 3_600_000;
 /** A controller writes the Event and the status of one failure within this time. */
 const SAME_RECONCILE_MS = 5_000;
@@ -37,7 +42,7 @@ export function evidenceInObjects(
     const since = refusal.at ?? statusWrite?.at ?? createdAt;
     return { refusal, source: "condition", namespace: metadata.namespace, object, since };
   });
-  const troubled = troubledObjects(objects, waits, context);
+  const troubled = findTroubledObjects(objects, waits, context);
   const childRefusals = [...troubled.values()].flatMap(({ object }) =>
     refusalsOfChildren(object, process, context).map((found): QuotedRefusal => ({
       ...found,
@@ -50,7 +55,7 @@ export function evidenceInObjects(
   const lackingType = new Set(
     all.filter(({ refusal }) => refusal.cause === "type-not-served").map(({ object }) => object),
   );
-  // One object may name a type that does not exist.
+  // A single object may just refer to a type that doesn't exist. Only blame the controller if most of them do.
   const lacksType = lackingType.size > Math.max(1, size / 2);
   const own = all
     .filter(({ refusal, object }) =>
@@ -83,7 +88,7 @@ function refusalsInEvents(
   return context.details.events(type).items.flatMap((event) => {
     const { object, from = 0 } = troubled.get(keyOfSubject(event)) ?? {};
     if (!object || event.type !== "Warning") return [];
-    // The API server accepts an Event about an object of another namespace.
+    // Anyone can create an Event about an object in another namespace, so don't trust such an Event.
     const { namespace } = object.metadata;
     if (namespace !== undefined && event.metadata.namespace !== namespace) return [];
     const isCurrent = lastMs(event) >= Math.max(from - SAME_RECONCILE_MS, startedAt, context.now - LONGEST_RETRY_MS);
@@ -100,7 +105,7 @@ interface TroubledObject {
 }
 
 /** Returns the custom objects whose Events are worth reading, by NAMESPACE/NAME: those that wait, or are unready after a recent change. */
-function troubledObjects(
+function findTroubledObjects(
   { waits: all }: ControllerObjects,
   waits: readonly Wait[],
   { now, isSelected }: QueryContext,
@@ -125,7 +130,10 @@ export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
   return namespace ? `${namespace}/${name}` : name;
 }
 
-/** Whether the refused account is the program's, and not a tenant's that it acts as. If that's unclear, one in the object's namespace is not. */
+/**
+ * Whether the refused account is the controller's own, rather than a tenant's that it impersonates. If we don't know
+ * the controller's account, we assume that one in the object's namespace belongs to a tenant.
+ */
 export function isOwnRefusal(refusal: ApiRefusal, process: ControllerProcess, object?: Digest): boolean {
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;

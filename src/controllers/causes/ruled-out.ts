@@ -1,3 +1,8 @@
+// Says how much to trust the suspicion that a controller's watch has stopped.
+//
+// That suspicion is what's left when nothing else explains why objects are waiting. If we could only read the last two
+// minutes of the log, for example, an earlier error may have been missed. So each other cause is listed either as ruled
+// out, or as not checked, with the reason.
 import { formatDuration, oneLine } from "../../library/base/index.ts";
 import { WHY_NO_LOG } from "../../cluster/findings/index.ts";
 import { LONGEST_RETRY_MS } from "../../cluster/logs/index.ts";
@@ -11,7 +16,7 @@ import type { ProgramFacts } from "./program.ts";
 const MINUTE_MS = 60_000;
 const HOW_TO_READ = "stalewatch controllers --logs reads it from a cluster or a bundle";
 
-/** For the suspicion that a watch has stopped: lists the other causes that were ruled out, and the sources that were not read, and why. */
+/** Lists the other causes that were ruled out, and the sources that couldn't be read. */
 export function ruledOutCauses(
   waiting: OverdueWaits,
   program: ProgramFacts,

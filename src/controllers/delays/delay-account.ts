@@ -9,10 +9,13 @@ export interface DelayBounds {
   readonly observedMs?: number;
 }
 
-/** Number of recent delays from which percentiles are computed. */
+/** How many recent delays the percentiles cover. A new one overwrites the oldest. */
 const WINDOW = 1_000;
 
-/** Records the measurements of one kind of delay in a histogram, and computes percentiles of the recent ones. */
+/**
+ * Records one kind of delay in a histogram, and computes percentiles over the most recent measurements. The histogram
+ * gets the upper bound, so a delay of "between 1 and 3 s" is exported as 3 s.
+ */
 export class DelayAccount {
   readonly #histogram: Histogram;
   readonly #recent: DelayBounds[] = [];

@@ -28,8 +28,10 @@ export interface DelaysOptions {
 type DelayResource = Pick<Resource, "group" | "version" | "resource">;
 
 /**
- * The delays of a cluster by resource type. Measures those of Jobs by API timestamps, and receives those of other types from
- * `ResponseTimes`. Neither is exact, so each delay has a lower and an upper bound.
+ * Tracks how long controllers take to react, such as the time from a Job's creation to its start.
+ *
+ * Job delays are measured from API timestamps, and those of other types come from `ResponseTimes`. Neither is exact, so
+ * each delay has a lower and an upper bound. A type's account lasts as long as this instance.
  */
 export class Delays {
   readonly activity: JobActivity = new JobActivity();

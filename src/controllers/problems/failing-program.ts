@@ -1,4 +1,8 @@
-// The problems of a controller that runs but fails, even if no object waits: a crash loop, a lasting error, or a type that is not served.
+// Reports a controller that's running but failing, even if no object is waiting for it.
+//
+// Suppose that an operator crashes every few minutes in a quiet cluster. No object is overdue, but the next change may
+// be. Evidence that's strong enough by itself (`alone`), such as a crash loop or a lasting error, therefore raises a
+// finding, though never more than a warning.
 import { omitUndefined } from "../../library/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../cluster/findings/index.ts";
@@ -28,12 +32,12 @@ export function problemsOfEvidence(
     const facts = basisIfDue(strong, process, context);
     return strong.alone && facts ? { strong, alone: strong.alone, facts } : [];
   });
-  // A silence on one object does not cover the others.
+  // Group silenced evidence separately, so that a silence on one object doesn't hide the others.
   const groups = Map.groupBy(due, ({ strong, facts }) => `${strong.kind} ${facts.silencedUntil === undefined}`);
   return Array.from(groups.values(), (same): ExplainedProblem => {
     const { strong, alone, facts } = same[0] as (typeof due)[number];
     const { message, next = [] } = alone;
-    const cause = mostExact(strong, evidence);
+    const cause = pickBestExplanation(strong, evidence);
     const reason = alone.reason === "ObjectsFail" && cause.report ? "RequestRefused" : alone.reason;
     const { line, ...explanation } = explainCause(cause, evidence, process);
     const problem = buildProblem(explanation, message, facts);
@@ -43,7 +47,7 @@ export function problemsOfEvidence(
 }
 
 /** Picks what explains `strong` best: a crash's log says more than its exit code, and a quoted refusal has the missing verb. */
-function mostExact(strong: CauseEvidence, evidence: readonly CauseEvidence[]): CauseEvidence {
+function pickBestExplanation(strong: CauseEvidence, evidence: readonly CauseEvidence[]): CauseEvidence {
   if (strong.alone?.reason === "CrashLoop") return evidence[0] ?? strong;
   if (strong.kind === "shared-failure") return evidence.find((other) => isLoggedFor(other, strong)) ?? strong;
   if (strong.kind !== "lost-right") return strong;

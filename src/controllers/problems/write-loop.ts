@@ -36,10 +36,15 @@ export function loopProblem(
   };
 }
 
-/** A loop writes all the time, so a refusal that causes it is younger. */
+/** A loop writes constantly, so a refusal can only be its cause if it was seen within this time. */
 const REFUSED_WITHIN_MS = 3 * 60_000;
 
-/** A program whose request is refused notes that in the status, which makes it try again. The refusal is then the problem. */
+/**
+ * Reports a write loop as a refused request, if that's what drives it.
+ *
+ * Suppose that a controller isn't allowed to create a Secret. It writes the error to the status, which triggers another
+ * reconcile, and so on. The loop is only a symptom, so we report the missing permission instead.
+ */
 export function explainLoop(
   problem: ControllerProblem,
   loops: readonly WriteLoop[],

@@ -1,4 +1,8 @@
-// Proves from roles and managedFields that a program may no longer write a status that it has written.
+// Detects that a controller has lost its permission to write a status, using only RBAC and managedFields.
+//
+// Suppose that an upgrade drops `widgets/status` from an operator's ClusterRole. The operator can't report that in the
+// status, so its objects just go quiet. We only draw the conclusion if it used to write that status, still needs the
+// type, and hasn't written since the roles changed.
 import type { RbacDenial, ServedApiType } from "../../cluster/profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks } from "../../cluster/sources/index.ts";
 import type { ControllerObjects } from "../row.ts";
@@ -9,10 +13,10 @@ import type { AppsWorkload } from "./workloads.ts";
 
 /** What the roles say about an account that may not write the status of a type. */
 interface RoleSigns {
-  /** An earlier list of the roles has allowed it. */
+  /** An earlier list of the roles still allowed it. */
   readonly isRevoked: boolean;
   readonly mayWatch: boolean;
-  /** Only the controller of a type needs that permission. */
+  /** It may update the type's finalizers, which only the type's controller needs to do. */
   readonly mayFinalize: boolean;
   readonly lacksAll: boolean;
   /** No role names the status for another account. */
@@ -31,7 +35,7 @@ export function lostStatusRight(
   const resource = links.statusRights?.types[linkKey(type)]?.resource;
   if (!workload || account === undefined || link?.isGuess || state === "scaled-to-zero") return undefined;
   if (!instancesOf(process).every((one) => lacksStatusRight(accountOf(one) ?? "", type, links))) return undefined;
-  const signs = signsOf(account, type, links);
+  const signs = readRoleSigns(account, type, links);
   if (!needsType(process, signs)) return undefined;
   const writtenAt = lastWriteOf(waits.objects(), (manager) => isManagerOf(workload, manager, signs));
   // A later write shows that the roles have changed again, or that something else authorizes the program.
@@ -39,12 +43,15 @@ export function lostStatusRight(
   return { cause: "forbidden", account, verb: "update", resource: `${resource}/status`, group: type.group };
 }
 
-/** Whether the program still needs the type. A new version may have dropped it, and a workload without a role may only be named alike. */
+/**
+ * Whether the controller still needs the type. A new version may have dropped it, and a workload without any role may
+ * just have a similar name.
+ */
 function needsType({ lease }: ControllerProcess, { mayWatch, lacksAll, isRevoked }: RoleSigns): boolean {
   return mayWatch || (lacksAll && (isRevoked || lease !== undefined));
 }
 
-function signsOf(account: string, type: ServedApiType, links: RbacLinks): RoleSigns {
+function readRoleSigns(account: string, type: ServedApiType, links: RbacLinks): RoleSigns {
   const { byName = [], byGroup = [], revoked = [] } = links.types[linkKey(type)] ?? {};
   const { watchers = [], finalizers = [] } = links.statusRights?.types[linkKey(type)] ?? {};
   return {

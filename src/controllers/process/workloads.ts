@@ -16,19 +16,29 @@ interface WorkloadEntry extends AppsWorkload {
   isDeleted: boolean;
 }
 
-/** Kubernetes cuts the start of a generated name to this length. */
+/** Kubernetes truncates the prefix of a generated name to this length. */
 export const MAX_NAME_START = 58;
-/** The index of names has only their last letters, so that a workload is in few of its lists. */
+/**
+ * Names are indexed by this many final letters. That narrows down a search, and keeps each workload in only a few
+ * lists.
+ */
 const INDEXED_LETTERS = 2;
+/** How many deleted controller workloads to remember. The oldest is forgotten first. */
 const MAX_DELETED = 200;
 
-/** An index of the workloads that may run controllers, by name, ServiceAccount, owner and release. A cluster can have very many. */
+/**
+ * Indexes the workloads that may run controllers by name, ServiceAccount, owner and release, because a cluster can have
+ * too many to scan.
+ *
+ * A deleted workload normally leaves the index at once. But if someone deletes an operator's Deployment, we want to say
+ * that the operator was uninstalled, so a followed workload stays until `MAX_DELETED` later ones push it out.
+ */
 export class Workloads {
   /** By UID. */
   readonly #entries: Map<string, WorkloadEntry> = new Map();
   readonly #index: Map<string, WorkloadEntry[]> = new Map();
   readonly #patterns: Map<string, (object: Digest) => boolean> = new Map();
-  /** Those that run a controller. They stay in the index after their deletion, which shows that it was uninstalled. */
+  /** The existing workloads that run a controller. On deletion, they move to `#deleted` and stay in the index. */
   readonly #followed: Set<AppsWorkload> = new Set();
   readonly #deleted: WorkloadEntry[] = [];
 
