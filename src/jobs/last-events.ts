@@ -1,4 +1,7 @@
-// Explains what became of a deleted object that the user has named. By default, Events outlast their object by an hour.
+// Explains what happened to an object that the user asks about, but that no longer exists.
+//
+// Suppose that a Helm hook failed and was deleted ten minutes ago. Its Events last for an hour by default, so we can
+// still show its last warning, and what happened to its last pod.
 import { compareText } from "../library/base/index.ts";
 import { type DeepReadonly, type Event, resources } from "../library/kube/index.ts";
 import { quoted, rfc3339 } from "../cluster/findings/index.ts";
@@ -18,7 +21,7 @@ export function lastEventsOf(source: ObjectSource, query: JobsQuery): readonly L
   const named = events.filter((event) => isNamed(event, query));
   const [latest] = named;
   if (!latest) return [];
-  // A hook has the same name in each release.
+  // Match by UID, because a Helm hook, for example, reuses its name in every release.
   const own = named.filter(({ involvedObject }) => involvedObject?.uid === latest.involvedObject?.uid);
   const success = own.find(({ reason }) => reason === "Completed");
   if (success) return [lastEventOf(success)];

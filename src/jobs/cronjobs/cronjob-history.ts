@@ -34,27 +34,30 @@ import type { KeyedSummary } from "./stuck-runs.ts";
 /** Runs to remember per CronJob. */
 const MAX_RUNS = 10;
 
-/** CronJobs to update per call of `advance`. That takes up to 20 ms if each of them has missed many runs. */
+/** The most CronJobs to update in one call to `advance`. That takes up to 20 ms if each has missed many runs. */
 const MAX_UPDATES = 10;
 
 interface TrackedCronJob {
-  /** Undefined until it is known: its Jobs may be listed first. */
+  /** Undefined until we see the CronJob, because its Jobs may be listed first. */
   cronJob: DeepReadonly<CronJob> | undefined;
-  /** Empty until then. */
+  /** NAMESPACE/NAME, or "" until we see the CronJob. */
   key: string;
-  /** States without an API timestamp, by name. */
+  /** When we first saw each state for which the API has no timestamp, by the state's name. */
   readonly states: Record<string, ObservedState>;
   /** By UID of the Job. */
   readonly runs: Map<string, CronJobRun>;
-  /** As of the last change. */
+  /** The summary as of the last update. */
   status: CronJobSummary | undefined;
-  /** When time alone changes the status. */
+  /** When the summary will change even if nothing happens, for example because a run becomes due. */
   changesAt: number;
 }
 
 /**
- * Remembers the last runs of each CronJob, also after their Jobs were deleted, and publishes the metrics about CronJobs. Pass it all
- * changes of CronJobs and Jobs. All times are wall time in milliseconds.
+ * Remembers each CronJob's last runs, and publishes the CronJob metrics. Pass it every CronJob and Job event.
+ *
+ * Suppose that a CronJob deletes its Jobs a minute after they finish. The API then shows almost no history, but we can
+ * still list the last ten runs and their durations. A run is forgotten when ten newer ones exist, and everything about
+ * a CronJob, including its series, goes when it's deleted. All times are wall time in milliseconds.
  */
 export class CronJobHistory {
   readonly #gauges: Readonly<
@@ -64,7 +67,7 @@ export class CronJobHistory {
   readonly #since: number;
   /** By UID of the CronJob. */
   readonly #entries: Map<string, TrackedCronJob> = new Map();
-  /** The known CronJobs by key. Undefined if one has come or gone since they were sorted. */
+  /** The CronJobs, sorted by key. Reset to undefined whenever one is added or deleted. */
   #sorted: readonly KeyedSummary[] | undefined;
   readonly #cronTimeZone: string | undefined;
   /** CronJobs whose runs have changed since their last update. The next `advance` or read updates each once. */
@@ -110,7 +113,7 @@ export class CronJobHistory {
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
     const [entry, run] = [this.#entryOf(owner.uid), toRun(job)];
     const before = entry.runs.get(job.metadata.uid);
-    // Most updates only count pods.
+    // Most updates only change the pod counts, which don't affect the run.
     if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
     this.#setRun(entry, job.metadata.uid, run, wasFinished);
   }
@@ -119,7 +122,7 @@ export class CronJobHistory {
     const { uid } = job.metadata;
     const entry = this.#entries.get(ownerUid);
     const before = entry?.runs.get(uid);
-    // A run that is too old to be remembered.
+    // We've already forgotten this run, or its CronJob.
     if (!entry || !before) return;
     if (!entry.cronJob) {
       // The CronJob was deleted before its Jobs.

@@ -24,10 +24,16 @@ import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
 import { SavedStates } from "./saved-states.ts";
 import type { JobFinder } from "./workloads.ts";
 
-/** How often to check whether the namespaces of deleted Jobs still exist. */
+/** How often to check whether the namespace of a deleted, failed Job has itself been deleted or silenced. */
 const NAMESPACE_CHECK_MS = 30_000;
 
-/** Evaluates the objects of a watched cluster when they change or are due. */
+/**
+ * Keeps the findings for a watched cluster up to date. The caller runs its `tasks`.
+ *
+ * It uses the library's own controllers, whose reconcile runs the checks. When a pod starts crashing, for example, its
+ * Job is evaluated again, and it's also evaluated when a threshold is due. This class only wires those controllers to
+ * the lookups, the alerts and the state file.
+ */
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
   readonly tasks: readonly SourceTask[];
@@ -75,7 +81,10 @@ export class LiveEvaluation implements JobsEvaluation {
     this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...(savedStates ? [savedStates] : [])];
   }
 
-  /** A deleted Job has no object to delete or to annotate, so deleting or silencing its namespace ends its failure. */
+  /**
+   * Forgets the failures of deleted Jobs whose namespace is gone or silenced. There's no Job left to delete or
+   * annotate, so this is how a user can dismiss them.
+   */
   #forgetDeleted(reader: NamespaceReader, now: number): void {
     const deleted = this.findings.filter((finding) => finding.deleted === true, undefined);
     for (const name of new Set(deleted.map(({ object }) => object.namespace))) {
@@ -86,7 +95,7 @@ export class LiveEvaluation implements JobsEvaluation {
     }
   }
 
-  /** Its own work queues. */
+  /** Returns the status of the controllers that run the evaluation. */
   controllers(): readonly ControllerStatus[] {
     return this.#evaluators.flatMap(({ group }) => group.status().controllers);
   }

@@ -55,7 +55,10 @@ export interface NamespaceEvaluator {
   readonly owners: OwnerDiscovery | undefined;
 }
 
-/** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
+/**
+ * Creates one evaluator per namespace, so that a forbidden namespace doesn't stop the others. If no namespaces are
+ * given, creates a single one for the whole cluster.
+ */
 export function namespaceEvaluators(
   source: WatchedSource,
   options: LiveOptions,
@@ -107,7 +110,10 @@ export function namespaceEvaluators(
   });
 }
 
-/** Evaluation never writes, so series about writes could never have a value. It is also too short to account for by cause. */
+/**
+ * Returns a meter that drops the metrics about writes, because an evaluation never writes. It also drops the breakdown
+ * of work by cause, because evaluations are too short for that to matter.
+ */
 export function readOnlyMeter(meter: Meter): Meter {
   const names = new Set([...writeMetrics, ...workMetrics].map(({ name }) => name));
   const meterOf = ({ name }: MetricDefinition): Meter => (names.has(name) ? noopMeter : meter);
@@ -125,7 +131,7 @@ function controllerName(plural: string, namespace: string, index: number): strin
   return name.length <= 63 ? name : `${plural}-${index + 1}`;
 }
 
-/** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
+/** Whether startup is over: every cache has synced or failed, and every listed object has been evaluated. */
 export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
   const informers = [...group.informers()];
   if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
@@ -136,7 +142,8 @@ export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEval
     const cache = cacheOf(resource);
     if (!cache?.hasSynced()) return true;
     const done = totalOf(reconciles);
-    // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
+    // An empty queue isn't enough, because it's also empty before the first list reaches it. So count the reconciles
+    // too, except for pods and Leases, of which only some are evaluated.
     const isWhole = resource !== resources.pods && resource !== resources.leases;
     const listed = cache.status().objects - evaluation.growthOf(resource);
     const expected = isWhole ? listed - (cache.lister.listUndecodable?.().length ?? 0) : 0;

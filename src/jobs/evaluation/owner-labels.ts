@@ -22,8 +22,10 @@ export interface OwnerLabelsOptions {
 }
 
 /**
- * Exports the labels that `--owner-labels` names, such as a team, for each finding that raises an alert. A value comes from the object, or
- * else its owners, or else its namespace. Reads them at each scrape, so they are never outdated.
+ * Exports the labels named in `--owner-labels` for each finding that raises an alert, so that alerts can be routed.
+ *
+ * With `--owner-labels team`, for example, a failed Job gets the `team` label of the Job, or else of its CronJob, or
+ * else of its namespace. The values are worked out again on each scrape, so nothing is remembered here.
  */
 export class OwnerLabels {
   readonly keys: readonly string[];
@@ -37,7 +39,7 @@ export class OwnerLabels {
     env.meter.onCollect(() => series.replace(this.#byCheck().map((labels) => [labels, 1])), "owner_labels");
   }
 
-  /** Starts to read the namespace, so that the first scrape with the finding has its labels. */
+  /** Starts reading the finding's namespace early, so that its labels are ready for the first scrape. */
   prepare(finding: Finding | undefined): void {
     if (finding && raisesAlert(finding)) this.#readNamespace(finding.object.namespace);
   }
@@ -62,7 +64,10 @@ export class OwnerLabels {
     });
   }
 
-  /** The findings share one alert, so a label in which they differ is empty. Returns undefined while a namespace is being read. */
+  /**
+   * Returns the labels for findings that share one alert. If they disagree on a label, it's empty. Returns undefined
+   * while a namespace is still being read.
+   */
   #sharedBy(lineages: readonly OwnerChain[]): LabelValues<string> | undefined {
     const shared: Record<string, string> = {};
     for (const [finding, objects] of lineages) {

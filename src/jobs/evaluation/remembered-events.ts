@@ -5,9 +5,12 @@ import { entryOfEvent, type EventList, latestFirst } from "../../cluster/objects
 export type Warnings = ReadonlyMap<string, EventList>;
 
 /**
- * Carries warning Events from one evaluation of an object to the next. The API server deletes an Event after an hour, and some are sent
- * only once, but the problem remains. So the latest warning of each reason stays for as long as the checks ask about its object. So do the
- * Events that show a pod's progress, because they end its warnings.
+ * Carries warning Events over from one evaluation of an object to the next.
+ *
+ * Suppose that a pod gets a single warning, and then stays stuck. The API server deletes that Event after an hour, and
+ * the finding would lose its cause. So we keep the latest warning for each reason and container, along with the
+ * progress Events that supersede a warning. They're forgotten as soon as an evaluation no longer asks about that
+ * object.
  */
 export class RememberedEvents {
   readonly #before: Warnings | undefined;
@@ -17,7 +20,10 @@ export class RememberedEvents {
     this.#before = before;
   }
 
-  /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
+  /**
+   * Returns an object's current events plus the remembered ones that have expired. If `current` is undefined, because
+   * the events couldn't be read, so is the result, but nothing is forgotten.
+   */
   complete(uid: string, current: EventList | undefined): EventList | undefined {
     const remembered = this.#before?.get(uid) ?? [];
     const expired = remembered.filter((old) => !current?.some((event) => eventKey(event) === eventKey(old)));

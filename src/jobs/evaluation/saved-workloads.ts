@@ -1,3 +1,8 @@
+// Converts the records of workloads and their runs to and from the state file.
+//
+// Suppose that the sidecar restarts while a CronJob's alert is firing. Restoring the record lets the same alert
+// continue. We don't save when a problem was last seen, because that changes with every evaluation. On loading, we
+// assume that it has lasted until now. Files written by earlier releases must still load.
 import { isRecord } from "../../library/base/index.ts";
 import { withMaskedMessages } from "../../formats/mask/index.ts";
 import { alertedCheckOf } from "../../checks/index.ts";
@@ -9,7 +14,7 @@ const TROUBLE = { job: "string", uid: "string", check: "string", sinceMs: "numbe
 const ALERT = { name: "string", check: "string", sinceMs: "number", message: "string" } as const;
 const RUN = { job: "string", createdMs: "number", endMs: "number", laterFromMs: "number" } as const;
 
-/** With this many records of this many runs each, the file stays at about 2 MB. Six runs still show a rhythm. */
+/** These limits keep the file at about 2 MB. Six runs are still enough to show how often a workload runs. */
 const MAX_SAVED_RECORDS = 2_000;
 const MAX_SAVED_RUNS = 6;
 
@@ -22,7 +27,7 @@ export function savedWorkload({ alerts, latest, ...others }: WorkloadRecord): ob
   });
 }
 
-/** Prepares the most recently used records for the state file. A single success shows neither a failure nor a rhythm. */
+/** Prepares the most recently used records for the state file. A record with just one success isn't worth saving. */
 export function savedRuns(records: readonly SavedRuns[]): readonly SavedRuns[] {
   return records
     .filter(({ recent, failures }) => recent.length > 1 || failures.length > 0)

@@ -1,3 +1,8 @@
+// Runs the Job checks on pods alone, for a dump without their Jobs, or for a pod that the user names.
+//
+// Suppose that someone only has the output of `kubectl get pods -o yaml`. We wrap each pod in a stand-in Job, so that
+// checks such as `image-pull` work unchanged. Whether a failed pod was retried, or a later run succeeded, has to be
+// inferred from the other pods and the names of their Jobs.
 import {
   controllerOf,
   type DeepReadonly,
@@ -37,7 +42,7 @@ import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** Returns the checks for pods whose Job a dump lacks. The checks of Jobs run on each such pod as if it were a Job with one pod. */
 export function podsWithoutJob(snapshot: ClusterSnapshot): EvaluatedType<Pod> {
-  const unrepeated = unrepeatedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
+  const unrepeated = findUnresolvedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
   return {
     resource: resources.pods,
     order: [
@@ -58,8 +63,8 @@ export function podsWithoutJob(snapshot: ClusterSnapshot): EvaluatedType<Pod> {
   };
 }
 
-/** Returns the UIDs of the failed pods that have no retry, and whose CronJob has no later pod that has succeeded. */
-function unrepeatedFailures(pods: readonly DeepReadonly<Pod>[]): ReadonlySet<string> {
+/** Returns the UIDs of the failed pods that weren't retried, and whose CronJob hasn't had a successful pod since. */
+function findUnresolvedFailures(pods: readonly DeepReadonly<Pod>[]): ReadonlySet<string> {
   const oldestFirst = pods.toSorted((a, b) => createdMs(a) - createdMs(b));
   const lastTries = new Map(oldestFirst.map((pod) => [taskOf(pod), createdMs(pod)]));
   const succeeded = oldestFirst.filter(({ status }) => status.phase === "Succeeded");
@@ -67,7 +72,7 @@ function unrepeatedFailures(pods: readonly DeepReadonly<Pod>[]): ReadonlySet<str
   const unrepeated = pods.filter((pod) => {
     if (pod.status.phase !== "Failed") return false;
     const lastTryMs = lastTries.get(taskOf(pod)) ?? 0;
-    // A pod that was created before the failure ran in parallel.
+    // A pod that was created before this one failed ran alongside it, so it isn't a retry.
     const isRetried = lastTryMs > createdMs(pod) && lastTryMs >= (endOf(pod)?.sinceMs ?? 0);
     const { series, minute } = cronRunOf(pod);
     return !isRetried && (lastSuccesses.get(series) ?? 0) <= minute;
@@ -80,14 +85,20 @@ function taskOf(pod: DeepReadonly<Pod>): string {
   return `${controllerOf(pod)?.uid} ${indexOfPod(pod)}`;
 }
 
-/** A Job may wait in a queue, and its retries come later still. */
+/**
+ * How long after its scheduled time a run's pod may be created. The Job may wait in a queue, and retries come later
+ * still.
+ */
 const MAX_POD_DELAY_MS = 31 * 24 * 60 * 60_000;
-/** The CronJob controller and the API server have different clocks. */
+/** How long before its scheduled time a pod may seem to be created, because the two clocks involved can differ. */
 const MAX_SKEW_MS = 60 * 60_000;
 
 /**
- * A CronJob ends the name of each Job with its scheduled time, in minutes since 1970. Any other Job is a series of its
- * own, also if its name ends with a date or an ID: as a minute, that does not fit the creation of the pod.
+ * Infers the CronJob and the scheduled time from the name of a pod's Job.
+ *
+ * A CronJob ends each Job's name with the scheduled time, in minutes since 1970. A name such as `export-20260301` looks
+ * the same, but read as minutes, it's nowhere near the pod's creation. Such a Job is a series of its own, with minute
+ * 0.
  */
 export function cronRunOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
   const job = `${pod.metadata.namespace}/${controllerOf(pod)?.name ?? ""}`;
