@@ -11,7 +11,7 @@ import {
 } from "../library/kube/index.ts";
 import type { LagStatus } from "./lag-status.ts";
 
-/** controller-runtime also gives up after this time (CacheSyncTimeout). */
+/** How long a first list may take if we can't see its progress. It matches controller-runtime's CacheSyncTimeout. */
 const FIRST_LIST_TIMEOUT_MS = 120_000;
 
 /**
@@ -74,9 +74,9 @@ export async function listAggregatedApis(
 
 export const NEVER_ENDS = "does not end the initial events of a watch (WatchList)";
 
-/** client-go also warns after 10 s. */
+/** How long the initial events may take. client-go logs a warning after the same time. */
 const TEST_TIMEOUT_MS = 10_000;
-/** More than enough for one name. Some servers ignore the field selector. */
+/** The test selects no objects, so more than this many means that the server is ignoring the field selector. */
 const MAX_OBJECTS = 10;
 
 /**
@@ -113,6 +113,7 @@ export async function endsInitialEvents(
   }
 }
 
+/** How long a test result is used before the type is tested again. */
 const REPEAT_AFTER_MS = 300_000;
 
 interface TestedType {
@@ -120,7 +121,13 @@ interface TestedType {
   problem: string | undefined;
 }
 
-/** Finds out why informers do not sync: tests in the background whether the API of their type ends the initial events of a watch. */
+/**
+ * Finds out why an informer never syncs.
+ *
+ * Suppose that an aggregated API server accepts a WatchList request, but never sends the bookmark that ends the initial
+ * events. The informer then waits forever without an error. We send the same kind of request in the background, and
+ * name the APIService if it hangs too. A result stands until the next test of that type replaces it.
+ */
 export class InitialEventTests {
   readonly #client: ListerWatcher;
   readonly #clock: Clock;

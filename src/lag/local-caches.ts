@@ -11,8 +11,9 @@ import type { LagStatus } from "./lag-status.ts";
 import { type LagLabels, publishLag, retractLag } from "./metrics.ts";
 import { BUSY_INTERVAL_MS } from "./probe-schedule.ts";
 
+/** How often each cache is checked, and relisted if necessary. */
 const EVALUATION_INTERVAL_MS = 5_000;
-/** Time for a new watch to replace one that has not ended at its timeout. */
+/** How long a watch may be overdue before it counts as silent. That leaves time for a new watch to replace it. */
 const TOLERATED_SILENCE_MS = 30_000;
 
 export interface LocalCachesOptions {
@@ -27,13 +28,18 @@ export interface LocalCachesOptions {
 interface LocalCache {
   readonly head: HeadWatch;
   readonly lag: CacheLag;
+  /** When we last asked for a relist (monotonic milliseconds). We wait `STALLED_AFTER_MS` before asking again. */
   relistedAt: number;
+  /** How far behind the cache was at the last check, or 0 if it wasn't late. */
   lateMs: number;
 }
 
 /**
- * Determines the lag of the caches of this process (target "self"). Relists a stalled cache, because its watch must be dead, and a cache
- * that may contain changes that a restore has removed.
+ * Measures the lag of this process's own caches (the `self` target), and repairs them.
+ *
+ * Suppose that the Job cache stops advancing while the head moves on. Once it counts as stalled, its watch must be
+ * dead, so we relist it. We do the same after an etcd restore, because the cache may hold changes that no longer exist.
+ * Caches are tracked for as long as this instance lives, and their series are removed when `run` ends.
  */
 export class LocalCaches {
   readonly #options: LocalCachesOptions;

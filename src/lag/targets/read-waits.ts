@@ -27,8 +27,11 @@ export function readWaitsOf(samples: readonly Sample[]): ReadWaits {
 }
 
 /**
- * Returns a lower bound of the longest wait that has ended between two scrapes, or 0 if all were within the buckets, which end at 10 s. The
- * mean would hide it, because most reads do not wait.
+ * Returns a lower bound for the longest wait that ended between two scrapes, or 0 if none exceeded the last bucket (10
+ * s). The mean would hide such a wait, because most reads don't wait at all.
+ *
+ * We charge each shorter wait its bucket's full limit, and divide the remaining time among the long ones. With a total
+ * of 60 s, ten waits of up to 1 s and one long wait, the long one took at least 50 s.
  */
 export function longestReadWaitMs(before: ReadWaits, after: ReadWaits): number {
   let restSeconds = after.seconds - before.seconds;

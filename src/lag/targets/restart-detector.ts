@@ -9,19 +9,26 @@ export interface ProcessObservation {
   readonly isShared: boolean;
 }
 
-/** After so many scrapes of one process, a second one behind the address would have responded. */
+/** After this many scrapes without a sign of a second process, we assume that there's only one behind the address. */
 const SINGLE_AFTER = 20;
-/** A process without a start time that restarts so often within `SINGLE_AFTER` scrapes may as well be several. */
+/** Without a start time, this many restarts within `SINGLE_AFTER` scrapes are taken to mean several processes. */
 const MAX_RESTARTS = 3;
+/** How many start times to remember. The oldest is dropped first. */
 const MAX_START_TIMES = 16;
 
 /**
- * Detects restarts of a target, and several processes behind its address: then an earlier start time returns. Without a start time,
- * decreasing counters show a restart, and repeated restarts count as several processes.
+ * Tells a restarted target from several processes that share an address.
+ *
+ * Suppose that a target's URL points to a Service with two pods. The start time then goes A, B, A, which a restart
+ * can't explain, and consecutive scrapes can't be compared. If the target exports no start time, we treat falling
+ * counters as a restart, and frequent restarts as several processes. That verdict ends after `SINGLE_AFTER` scrapes
+ * without another sign.
  */
 export class RestartDetector {
   readonly #startTimes: number[] = [];
+  /** Identifies the current process: its start time, or else "#" and the number of the scrape that first saw it. */
   #current = "";
+  /** The sum of the counters at the last scrape. */
   #counts = 0;
   #restarts = 0;
   #scrapes = 0;

@@ -4,9 +4,9 @@ import type { StaleSyncSkips, TargetMetrics } from "./scraped-metrics.ts";
 
 type SkipLabels = Omit<StaleSyncSkips, "total">;
 
-/** Counters of this many processes are remembered, because several may respond in turn. */
+/** How many processes' counters to remember, because several may take turns responding at one address. */
 const MAX_PROCESSES = 4;
-/** A target could export new series at every scrape. */
+/** Limits the memory, because a target could export new series on every scrape. */
 const MAX_SERIES = 500;
 
 /**
@@ -24,7 +24,12 @@ const UPSTREAM: readonly SkipLabels[] = [
   { controller: "statefulset", group: "", resource: "pods" },
 ];
 
-/** Exports the reconciles that a target has skipped because of a stale cache as one metric, across its restarts and metric names. */
+/**
+ * Re-exports a target's skipped reconciles as one counter, whatever the target calls its metric.
+ *
+ * We add up the increases for each process separately. If the target counted 40 skips, restarted and then counted 3,
+ * our total is 43. The totals last until the target is removed, which calls `retract`.
+ */
 export class StaleSyncSkipsCounter {
   readonly #target: string;
   readonly #meter: Meter;

@@ -68,7 +68,13 @@ interface ScrapeInfo extends ScrapeTimes {
 /** How many caches one note names. */
 const MAX_NAMES = 10;
 
-/** Determines the lag of each cache that one target exports, by comparing its scraped resourceVersion with a head watch of its type. */
+/**
+ * Measures the lag of each cache that one target exports.
+ *
+ * Suppose that a scrape shows the target's Job cache at resourceVersion 100, while our head watch of Jobs saw 120 half
+ * a minute ago. If the cache covers the same objects, it's at least that far behind. A cache is forgotten, along with
+ * its series and its hold on the head watch, when a scrape no longer has it or the process restarts.
+ */
 export class TargetCaches {
   readonly #options: TargetCachesOptions;
   readonly #caches: Map<string, TargetCache> = new Map();
@@ -148,8 +154,9 @@ export class TargetCaches {
   }
 
   /**
-   * A read of controller-runtime also waits for a slow write, for a first list, and after a write outside the selectors. So a wait counts
-   * only against the one cache that has received an old event when the wait ended.
+   * Attributes a long read wait to a cache. controller-runtime's metric doesn't name one, and a read also waits for a
+   * slow write, for a first list, or after a write outside the cache's selectors. So we only count the wait if exactly
+   * one cache received an old event when it ended.
    */
   #attributeWait(ms: number): void {
     if (ms === 0) return;
@@ -177,7 +184,7 @@ export class TargetCaches {
   }
 
   #unsyncedState(resource: Resource, unsyncedMs: number): FixedCacheState {
-    // Most caches sync before the second scrape.
+    // Don't test the API on the first scrape, because most caches sync before the second.
     const problem = unsyncedMs > 0 ? this.#options.heads.initialEvents.syncProblem(resource) : undefined;
     return unsyncedStatus(unsyncedMs, { problem, showsProgress: false });
   }

@@ -66,7 +66,10 @@ export class Targets {
   }
 }
 
-/** Periodically scrapes one target, or the current targets of one group. */
+/**
+ * Periodically scrapes one target, or the current members of one group. When a member disappears or gets a new address,
+ * as pods do in a rollout, its monitor and all of its series are removed.
+ */
 class ScrapeLoop {
   readonly #configured: Target | TargetGroup;
   readonly #options: Omit<TargetMonitorOptions, "target">;
@@ -143,7 +146,7 @@ interface TargetProblem {
   readonly remedy: string;
 }
 
-/** The caches keep their state during this number of failed scrapes. */
+/** For this many scrape intervals after the last success, the caches keep their state. After that, it's unknown. */
 const TOLERATED_FAILURES = 3;
 
 const SHARED: TargetProblem = {
@@ -153,7 +156,12 @@ const SHARED: TargetProblem = {
 
 const NO_VERSIONS: TargetProblem = { message: "it exports no cache versions", remedy: WHO_EXPORTS_VERSIONS };
 
-/** Evaluates the scrapes of one target. A failure is logged when it changes and is part of the status. */
+/**
+ * Evaluates the scrapes of one target.
+ *
+ * If a single scrape times out, the target is reported as down, but its caches keep their last state for a while
+ * (`TOLERATED_FAILURES`). A failure is logged when it begins or changes, and the next successful scrape clears it.
+ */
 class TargetMonitor {
   readonly address: string;
   readonly #options: TargetMonitorOptions;
@@ -162,6 +170,7 @@ class TargetMonitor {
   readonly #skips: StaleSyncSkipsCounter;
   readonly #caches: TargetCaches;
   readonly #unpublish: () => void;
+  /** Why the times of the last scrape can't be trusted. While it's set, the lag is unknown. */
   #timeProblem: string | undefined;
   /** Times of the last evaluated scrape, if it came from Prometheus. */
   #times: ScrapeTimes | undefined;
@@ -244,6 +253,7 @@ class TargetMonitor {
     return { message: `none of its caches can be measured${reason ? `: ${reason}` : ""}`, remedy: "" };
   }
 
+  /** Returns a state that overrides that of every cache, if the scrapes can't be trusted or the target is a standby. */
   #commonState(): FixedCacheState | undefined {
     const { intervalMs, env } = this.#options;
     if (this.#isShared) return { state: "unknown", message: `${SHARED.message}: ${SHARED.remedy}` };
@@ -261,7 +271,7 @@ class TargetMonitor {
     try {
       const scrape = await scrapeTarget(target, clock, signal, intervalMs);
       const receivedAt = clock.monotonic();
-      // The problem is set before the caches get an observation with a wrong time, and cleared after they have a right one.
+      // Set the problem before the caches see a wrong time, and only clear it once they've seen a right one.
       this.#timeProblem ??= scrape.timeProblem;
       // Another replica of Prometheus can have an older scrape, which would look like a restore and a reset of the counters.
       const isOlder = scrape.times && this.#times && scrape.times.receivedAt < this.#times.sentAt;
@@ -312,7 +322,7 @@ class TargetMonitor {
     const { target, env } = this.#options;
     const gauge = env.meter.gauge(targetUp).labels({ target: target.name });
     gauge.set(failure ? 0 : 1);
-    // During an outage of the API server, a target alternates between timeouts and 401. So another reason is logged when it repeats.
+    // During an API server outage, the error alternates between timeouts and 401s. Only log a new one once it repeats.
     const isRepeated = failure?.message === this.#failure?.message;
     if (failure && (this.#logged === undefined || (isRepeated && failure.message !== this.#logged))) {
       this.#logged = failure.message;

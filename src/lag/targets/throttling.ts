@@ -1,14 +1,17 @@
 import { THROTTLED_SHARE } from "../../library/tuning/index.ts";
 import type { TargetMetrics } from "./scraped-metrics.ts";
 
-/** The share is computed over at least this much work of the workers. With less, one burst of requests would decide. */
+/** The least worker time over which the share is computed. With less, a single burst of requests would decide. */
 const MIN_WORK_SECONDS = 10;
 
 const START = { work: 0, waits: 0 };
 
 /**
- * Detects from its scrapes whether a process is throttled: it waits for the client's rate limiter for at least `THROTTLED_SHARE` of the
- * time that its workers work. A single scrape covers the time since the process started.
+ * Detects whether a process is throttled, meaning that its workers spend at least `THROTTLED_SHARE` of their time
+ * waiting for the client's rate limiter.
+ *
+ * We compare the counters with those at the last verdict, or with zero on the first scrape. A verdict stands until
+ * there has been enough new work for another one, so an idle process keeps its last. A restart clears it.
  */
 export class ThrottlingDetector {
   #before = START;
