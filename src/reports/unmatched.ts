@@ -58,7 +58,7 @@ function unmatchedOwners(ownerRules: readonly OwnerRules[], { snapshot }: Dump):
   const owners = ownerTypesOf(snapshot.list(resources.jobs));
   return missing.flatMap(({ resource }) => {
     const name = typeKey(resource);
-    // `Jobs.answer` already reports a kind that differs only in case.
+    // The Jobs report already mentions a kind that differs only in case.
     if (inOtherCase(name, owners) !== undefined) return [];
     const remedy = suggestion(name, owners) ?? `check its group and kind, or add ${pluralOf(resource)} to the dump`;
     return `the owner ${name} matches no type in the dump: ${remedy}`;
