@@ -9,7 +9,7 @@ export type HandlerErrorListener<T extends KubeObject> = (thrown: unknown, event
 export class EventHandlers<T extends KubeObject> {
   readonly #onError: HandlerErrorListener<T>;
   readonly #rewindListeners: Set<() => void> = new Set();
-  /** Replaced and never changed, because a handler can remove itself during an event. */
+  /** This array is replaced instead of modified, so that the handlers can change while an event is being delivered. */
   #registrations: readonly Registration<T>[] = [];
 
   constructor(onError: HandlerErrorListener<T>) {

@@ -9,7 +9,7 @@ export interface ResyncOptions {
   readonly random: Random;
 }
 
-/** Upper limit for the rate of timers, however many objects there are. */
+/** The shortest time between two batches, so that a large cache doesn't need a timer for every object. */
 const SHORTEST_STEP_MS = 1_000;
 
 /**

@@ -32,9 +32,9 @@ export interface EventRecorderOptions {
   env?: Partial<Env>;
 }
 
-/** Further Events are dropped and counted. */
+/** The most Events that may wait to be written. Any more are dropped and counted. */
 const MAX_BACKLOG = 1_000;
-/** As in client-go: an outage of almost two minutes loses no Event. */
+/** The same number of tries as in client-go. With `RETRY_MS`, an Event survives an outage of almost two minutes. */
 const MAX_TRIES = 12;
 const RETRY_MS = 10_000;
 
@@ -100,7 +100,7 @@ export class EventRecorder {
 
   async #writeWithRetries(event: CountedEvent): Promise<void> {
     for (let tries = 1; ; tries += 1) {
-      // Before the write: an occurrence during the write requires another one.
+      // Remove it before writing, so that a repeat during the write queues it again.
       this.#backlog.delete(event);
       try {
         return await this.#write(event);
@@ -125,7 +125,7 @@ export class EventRecorder {
     }
   }
 
-  /** Shutdown must not wait for one failure after another. */
+  /** Drops the remaining Events, so that shutdown doesn't have to wait for each of them to fail in turn. */
   #dropBacklog(): void {
     this.#counters.dropped.inc(this.#backlog.size);
     this.#backlog.clear();
@@ -137,7 +137,7 @@ export class EventRecorder {
       await this.#client.create(resources.events, this.#draftOf(event));
       this.#counters.created.inc();
     } catch (error) {
-      // The API server has created it, but the response was lost.
+      // An earlier try may have created it, and only the response was lost.
       if (!isAlreadyExists(error)) throw error;
       await this.#updated(event);
     }

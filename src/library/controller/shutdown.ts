@@ -4,7 +4,7 @@ import type { RunningController } from "./running-controller.ts";
 
 type StopSignal = "SIGINT" | "SIGTERM";
 
-/** The signal of the operating system behind each abort reason of `stopOnSignals`. */
+/** Maps each abort reason that `stopOnSignals` has created to the operating system signal that caused it. */
 const received: WeakMap<object, StopSignal> = new WeakMap();
 
 /** Returns a signal that aborts on the first SIGTERM or SIGINT. A second one ends the process immediately, as Node does by default. */
@@ -27,7 +27,7 @@ export function signalBehind(reason: unknown): StopSignal | undefined {
   return reason instanceof DOMException ? received.get(reason) : undefined;
 }
 
-/** Time for aborted reconciles to return, and for Events to be written. */
+/** How long aborted reconciles get to return. Pending Events then get the same time to be written. */
 const GRACE_MS = 2_000;
 
 export interface DrainOptions {
@@ -42,8 +42,9 @@ export interface DrainOptions {
 }
 
 /**
- * Lets reconciles in progress finish, then aborts the signals of those that are left after `timeoutMs` or a lost lease. Rejects with
- * `DRAIN_TIMEOUT` if some still do not end.
+ * Shuts the controllers down in stages. Running reconciles get `timeoutMs` to finish, and are then aborted. If the
+ * lease is lost, they're aborted at once, because another replica may already be writing. Rejects with `DRAIN_TIMEOUT`
+ * if any are still running `GRACE_MS` later, typically because they ignore their signal.
  */
 export async function drainControllers(options: DrainOptions): Promise<void> {
   const { controllers, runnables, ended, timeoutMs, lost, env } = options;

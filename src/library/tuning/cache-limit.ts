@@ -1,4 +1,8 @@
-// Recognizes a controller that a stale cache holds back. Reads that wait look like work, and skipped reconciles leave the queue empty.
+// Recognizes a controller that's held back by a stale cache, so that we don't recommend more workers for it.
+//
+// Suppose that every reconcile waits 2 s for its own write to reach the cache. The workers look busy, but more of them
+// would only wait for the same cache. A controller that skips those reconciles instead looks idle, because its queue
+// stays empty. So we look at the waits and skips directly.
 import { roundedDuration } from "../base/index.ts";
 import { LAG_BUDGET_MS } from "../controller/index.ts";
 import { type Obstacle, percent } from "./limit.ts";
@@ -24,11 +28,13 @@ export function cacheName({ group, resource }: { readonly group: string; readonl
   return group === "" ? resource : `${resource}.${group}`;
 }
 
+/** The share of worker time spent waiting, or of reconciles skipped, from which the cache counts as the limit. */
 const WAITING_SHARE = 0.5;
-/** A healthy cache has a write after some milliseconds, which can also be most of a short reconcile. */
+/** Shorter waits don't count. Even a healthy cache takes a few milliseconds, which can be most of a short reconcile. */
 const SLOW_WAIT_SECONDS = 0.25;
+/** The fewest skips from which their share counts as evidence. */
 const MIN_SKIPS = 10;
-/** One or two long waits can be for a write whose outcome is unknown. */
+/** The fewest long waits that count as evidence. One or two may just be for a write whose outcome is unknown. */
 const MIN_LONG_WAITS = 3;
 
 /** Undefined unless the controller mostly waits for its cache, or waits long. */
@@ -64,7 +70,10 @@ function skippedReconciles({ skips = 0, skipWaitSeconds, reconciles }: RecentWai
     : `${evidence} A wait takes ${roundedDuration(skipWaitSeconds)}.`;
 }
 
-/** A controller that does not poll while it waits skips only once for each write, however late that is. */
+/**
+ * Catches long waits that cause few skips. A controller that doesn't poll while it waits skips only once per write,
+ * however late that write arrives.
+ */
 function longWaits({ skips = 0, skipWaits = 0, skipWaitSeconds = 0 }: RecentWaits): string | undefined {
   if (Math.min(skips, skipWaits) < MIN_LONG_WAITS || skipWaitSeconds * 1_000 <= LAG_BUDGET_MS) return undefined;
   return `After a skipped reconcile, an object waits ${roundedDuration(skipWaitSeconds)} until the cache has the controller's own writes.`;

@@ -1,3 +1,8 @@
+// Lets a process compute tuning advice for its own controllers, without Prometheus.
+//
+// All that it has are totals since the start. Those give averages, such as 40 ms per resync of 5,000 objects, which is
+// enough to recommend a sync period. They can't show what's happening right now, so the inputs about the current
+// backlog are left neutral.
 import type { Meter } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import type { Recommendation } from "./report.ts";
@@ -23,7 +28,7 @@ function measure(status: ControllerStatus, all: readonly ControllerStatus[]): Me
   const count = Object.values(reconciles).reduce((sum, one) => sum + one, 0);
   const meanSeconds = ({ ms, count: times }: typeof resyncs): number => ms / times / 1_000;
   const inputs = {
-    // Without resyncs, the first list is most like one.
+    // Until there has been a resync, the first list is the best estimate of what one costs.
     ...inputsFrom("first list", { reconcileSeconds: meanSeconds(load.firstList) }),
     ...inputsFrom(MEASURED, {
       objects: load.objects,
@@ -39,8 +44,8 @@ function measure(status: ControllerStatus, all: readonly ControllerStatus[]): Me
       recoveredTriggers: syncPeriodSeconds > 0 ? recoveredTriggers.resync : undefined,
     }),
   };
-  const pressure = pressureOf(status, all, count);
-  // Totals do not show whether a cache is stale now, so they count only while keys wait.
+  const pressure = estimatePressure(status, all, count);
+  // Totals don't show whether a cache is still stale, so only count the skips while keys are waiting for it.
   const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
   const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips, caches: awaitedCaches(status) };
   const changeLoad = { counted: countedWork(status), loopingObjects: load.loopingObjects };
@@ -82,8 +87,11 @@ function workSecondsOf({ load: { resyncs, changes, firstList } }: ControllerStat
   return (resyncs.ms + changes.ms + firstList.ms) / 1_000;
 }
 
-/** Totals do not show whether the queue stands now, so only the model calls a controller overloaded. */
-function pressureOf(
+/**
+ * Derives the load from the totals. They can't show whether the queue is stuck right now, so `isOverloaded` is always
+ * false, and only the model can call a controller overloaded.
+ */
+function estimatePressure(
   status: ControllerStatus,
   all: readonly ControllerStatus[],
   reconciles: number,

@@ -3,8 +3,8 @@ import { staleSyncLongestWait } from "../metrics.ts";
 import type { ConsistencyGate } from "./gate.ts";
 
 /**
- * Sets the longest wait for each resource type at each scrape. A wait for a dead watch never ends, so the histogram of waits cannot show
- * it. Returns a function that removes the series.
+ * Exports the longest current wait for each resource type on every scrape. If a watch is dead, the wait never ends, so
+ * it would never show up in the histogram. Returns a function that removes the series.
  */
 export function publishLongestWaits(meter: Meter, controller: string, gates: readonly ConsistencyGate[]): () => void {
   const family = meter.gauge(staleSyncLongestWait);
@@ -13,7 +13,7 @@ export function publishLongestWaits(meter: Meter, controller: string, gates: rea
       .flatMap((gate) => gate.skips())
       .map(({ resource: { group, resource }, longestWaitMs: ms }) => ({ labels: { controller, group, resource }, ms }));
   const stop = meter.onCollect(() => {
-    // The gates of several namespaces share a series, so the longest wait comes last.
+    // The gates of several namespaces share one series, so set the longest wait last.
     for (const { labels, ms } of read().sort((a, b) => a.ms - b.ms)) family.labels(labels).set(ms / 1_000);
   }, "stale_waits");
   return () => {

@@ -19,8 +19,11 @@ import type { DeletionStage } from "./own-writes.ts";
 export const NO_CONTROLLER = "";
 
 /**
- * Passes each write of a Manager on to all of its caches that may receive it. A controller often writes a type that only another one
- * caches, or that the other one caches with a different scope.
+ * Tells each of a Manager's caches about the writes that it should receive.
+ *
+ * Suppose that one controller creates a Job, and only another controller caches Jobs. Recording the write against that
+ * cache lets the second controller's reads wait for it. This class only routes writes. Each cache's `MissingWrites`
+ * remembers them.
  */
 export class ProcessWrites {
   readonly #env: Env;
@@ -65,7 +68,10 @@ export class ProcessWrites {
       this.deleted(controller, resource, written, written.uid, "finalized");
   }
 
-  /** Call it before a delete is sent. Afterward, a cache may already hold a successor with the same name. */
+  /**
+   * Returns an object's cached UID. Call this before sending a delete, because afterward the cache may already hold a
+   * new object with the same name.
+   */
   cachedUid(resource: Resource, ref: ObjectRef): string | undefined {
     const caches = this.#caches.get(groupResourceOf(resource)) ?? [];
     return caches

@@ -11,7 +11,7 @@ export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, "clien
   client?: LeaderElectorOptions["client"];
 }
 
-/** Maximum delay of the lease's release by the last Event. */
+/** How long writing the final Event may delay the release of the lease. */
 const FLUSH_MS = 1_000;
 
 /** Runs a Manager's controllers while it holds the lease, and records Events about the lease as client-go does. */
@@ -47,7 +47,7 @@ export class Leadership {
     try {
       await this.elector.run({ signal: stop, lead: leadWithEvents });
     } finally {
-      // After a lost lease, the elector does not wait for it.
+      // After a lost lease, the elector returns without waiting for `lead`, so wait for it here.
       await Promise.allSettled([leading]);
       void this.#recorder.flush(); // ends retries, which would keep the process running
     }
@@ -62,8 +62,10 @@ export class Leadership {
 }
 
 /**
- * Checks the lease before each write, when it is called and again when it is sent, which may be much later. Rejects with `NOT_LEADER` if
- * the lease is not held. Reads are always allowed.
+ * Wraps a client so that its writes reject with `NOT_LEADER` unless we hold the lease. Reads are always allowed.
+ *
+ * A write may wait in the rate limiter, and the lease can be lost meanwhile. So we check both when the write is called,
+ * and again just before it's sent.
  */
 function leaderClient(client: LiveReader & Writer, elector: LeaderElector): LiveReader & Writer {
   const guarded = <O extends WriteOptions>(options?: O): WriteOptions & Partial<O> => {

@@ -43,7 +43,8 @@ export function draftToApply(reconciled: Reconciled, resource: Resource, draft: 
     const metadata = { ...ref, uid };
     return { ...draft, metadata };
   }
-  // All objects of a controller share one field manager, so the API server would let two owners replace each other forever.
+  // A controller uses one field manager for all of its objects, so the API server sees no conflict if two of them apply
+  // the same child. They would take it from each other forever.
   const metadata = caches.metadataOf(resource, ref);
   const other = metadata && controllerOf({ metadata });
   if (owner === false || !other || other.uid === uid) return draftToCreate(reconciled, resource, draft, owner);

@@ -20,10 +20,17 @@ export interface KeyEvents {
   retry: DelayedAdd | undefined;
 }
 
+/** The most span links to keep per key, which bounds the memory for a key with many events. */
 const MAX_LINKS = 32;
+/** The most changes to name per key. Any more are only counted, in `omitted`. */
 const MAX_NAMES = 8;
 
-/** Collects the events of each key until its next reconcile. Only used while tracing is on. */
+/**
+ * Collects each key's events until its next reconcile takes them. Only used while tracing is on.
+ *
+ * If three Jobs change while their owner waits in the queue, the owner is reconciled once. This lets that reconcile's
+ * span name all three changes.
+ */
 export class TriggerLinks {
   readonly #events: Map<string, KeyEvents> = new Map();
 
@@ -47,7 +54,7 @@ export class TriggerLinks {
     return events;
   }
 
-  /** Passes the events that a skipped reconcile has just taken to the next one. */
+  /** Returns the events that a skipped reconcile has just taken, so that the next reconcile gets them. */
   putBack(key: string, events: KeyEvents): void {
     this.#events.set(key, { ...events, retry: undefined });
   }

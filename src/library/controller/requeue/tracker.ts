@@ -45,12 +45,14 @@ interface Account {
 }
 
 /**
- * Counts the requeues of one controller by interval. Every requested requeue ends as fired, superseded or dropped. Only
- * `RunningController` calls it: it reports every delayed add of its queue, and this class ignores those without an interval, which are
- * retries.
+ * Counts one controller's requeues by interval.
  *
- * The series of a built-in interval start with its first requeue, because most controllers use few of them. All others start at 0,
- * and so does the counter of `LagRequeue`, so that every controller exports `requeues_total`.
+ * Every requested requeue ends as fired, superseded or dropped. If a reconcile asks to run again in five minutes, and
+ * an event arrives after two, that requeue is superseded. `RunningController` reports every delayed add, and we ignore
+ * those without an interval, which are retries. The counts are never reset.
+ *
+ * A built-in interval only gets its series with its first requeue, because most controllers use few of them. All other
+ * series start at 0, as does the `LagRequeue` counter, so that every controller exports `requeues_total`.
  */
 export class RequeueTracker {
   readonly #controller: string;

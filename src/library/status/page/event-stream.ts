@@ -4,10 +4,14 @@ import { constants, createBrotliCompress, createGzip } from "node:zlib";
 import { messageOf, terminalJson, type Timer } from "../../base/index.ts";
 import type { AppEnv } from "../../server/index.ts";
 
-/** Each event has the time, so it is also the heartbeat. */
+/** How often an event is sent. Every event contains the current time, so it doubles as a heartbeat. */
 const INTERVAL_MS = 2_000;
-/** The listener closes responses after a minute. The browser reconnects, and a secured listener then reviews its token again. */
+/**
+ * We end each stream before the listener's one-minute limit. The browser then reconnects, which also makes a secured
+ * listener check its token again.
+ */
 const LIFETIME_MS = 50_000;
+/** The most streams at a time, because each needs its own compressor and buffer. */
 const MAX_READERS = 100;
 
 /** Each write is sent immediately. Small windows limit the memory per reader. Brotli needs half the bytes for similar findings. */
@@ -24,15 +28,16 @@ interface Reader {
   readonly body: Transform;
   /** Monotonic time. */
   readonly endsAt: number;
-  /** Has received every event, so that it needs only changes. */
+  /** Whether it has received every event so far, and so only needs the changes. */
   isCurrent: boolean;
 }
 
 /**
- * Sends a state as server-sent events: all its fields first, then those that have changed.
+ * Streams the page's state as server-sent events: first all fields, and then only those that have changed.
  *
- * Reads the state once for all readers, and not at all without any. A slow reader misses events, and later gets the whole state, so at most
- * one event waits for it.
+ * The state is read once per interval for all readers. If a browser on a slow link hasn't taken its last event yet, we
+ * skip it instead of buffering more, and send it the whole state once it catches up. When the last reader has left, the
+ * next tick stops the timer and drops the remembered state.
  */
 export class EventStream {
   readonly #read: () => object;
@@ -41,6 +46,7 @@ export class EventStream {
   readonly #readers: Set<Reader> = new Set();
   /** The JSON of each field in the last event. */
   #fields: readonly string[] = [];
+  /** The event with the whole state. It's built on demand, and dropped on each update. */
   #whole: Buffer | undefined;
   #timer: Timer | undefined;
 

@@ -1,19 +1,29 @@
 import type { Layout } from "../layout.ts";
 import type { PageState } from "../state.ts";
 
+/** After this much silence, we poll instead. The server normally sends an event every 2 s. */
 const POLL_AFTER_MS = 5_000;
+/** After this much silence, the state counts as out of date. */
 const OLD_AFTER_MS = 15_000;
-/** A browser allows six connections per host. */
+/** A hidden tab closes its stream after this long, because a browser only allows six connections per host. */
 const CLOSE_HIDDEN_AFTER_MS = 60_000;
 
-/** Keeps a copy of the server's state. Polls while the stream is silent, as it is behind a proxy that buffers. */
+/**
+ * Keeps a copy of the server's state, and merges each event into it.
+ *
+ * Behind a proxy that buffers responses, the stream stays silent. We then request a single event (`?once`), which gets
+ * through because its response ends, and try a new stream after that.
+ */
 export class Connection {
   state: PageState | undefined;
   readonly #layout: Layout;
   readonly #onUpdate: () => void;
   #stream: EventSource | undefined;
   #poll: EventSource | undefined;
-  /** Only differences of the browser's clock count, because it may be wrong. The monotonic one stops while a laptop sleeps. */
+  /**
+   * The browser's clock may be wrong, so we only use differences. We can't use the monotonic clock, because it stops
+   * while a laptop sleeps.
+   */
   #receivedAt: number = Date.now();
   #triedAt: number = Date.now();
   #visibleAt: number = Date.now();
@@ -44,7 +54,7 @@ export class Connection {
     else if (Math.min(this.#silentMs, Math.abs(Date.now() - this.#triedAt)) > POLL_AFTER_MS) this.retry();
   }
 
-  /** Also replaces the stream, whose buffered events would be older than the response. */
+  /** Polls once. It also replaces the stream, whose buffered events would be older than the poll's response. */
   retry(): void {
     this.#triedAt = Date.now();
     this.#stream?.close();
