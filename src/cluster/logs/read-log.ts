@@ -1,3 +1,7 @@
+// Reads a container's log from a cluster or a dump, or says why it's unavailable.
+//
+// The status code isn't enough for that. If the container has been removed, for example, the kubelet responds with 200
+// and sends its error as the log. So we also compare the start of every log with the kubelet's known errors.
 import { type Clock, type Transport, withTimeout } from "../../library/base/index.ts";
 import type { ContainerLog, NoLog } from "../findings/index.ts";
 import { withoutKubeletTime } from "./reading/line-times.ts";
@@ -57,7 +61,7 @@ interface ReceivedLog {
   readonly noLog: NoLog | undefined;
 }
 
-/** An error of the kubelet or the API server is shorter. */
+/** How much of a log's start to keep for recognizing an error. Kubelet and API server errors are shorter than this. */
 const MAX_ERROR_BYTES = 4_096;
 
 /** Copies a log from a dump into `sink`. Resolves with undefined, or with why the log is missing. Never rejects. */
@@ -123,7 +127,7 @@ function kubeletErrorIn(start: string): NoLog | undefined {
 }
 
 function whyMissing(status: number, start: string): NoLog | undefined {
-  // No permission of the user helps if the kubelet rejects the API server.
+  // If it's the kubelet that rejects the API server, granting the user a permission wouldn't help.
   if (status === 401 || status === 403) return start.includes(PASSED_ON) ? "Unavailable" : "Forbidden";
   if (status === 400 && start.includes("is waiting to start")) return "NotStarted";
   if (status === 400 || status === 404) return "Deleted";

@@ -1,4 +1,8 @@
-// What Stalewatch keeps of a failure's message, and whether two objects fail with the same one.
+// Shortens a failure message for storage, and decides whether two objects fail for the same reason.
+//
+// "cannot reach db-1 after 3 tries" and "cannot reach db-2 after 5 tries" count as alike, because they differ only in
+// words with digits. The same goes for an object's own name and namespace. A message that's too long to keep is
+// compared by hashes, so that the part we cut still counts.
 import { createHash } from "node:crypto";
 import { masked } from "../../formats/mask/index.ts";
 import { shortened } from "../findings/index.ts";

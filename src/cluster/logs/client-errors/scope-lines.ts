@@ -1,4 +1,8 @@
-// Finds the lines in which a program says at its start which namespaces it watches.
+// Finds the startup lines in which an operator says which namespaces it watches.
+//
+// Suppose that an operator logs "Watching namespaces: shop, billing". That explains why it ignores an object in a third
+// namespace. We only trust the list if the whole statement has a known form, because "not watching namespace shop"
+// means the opposite.
 import { asQuote } from "../excerpt/tail.ts";
 import type { TimedLine } from "./client-errors.ts";
 
@@ -7,7 +11,7 @@ export interface ScopeLine {
   readonly text: string;
   /** The namespaces that it lists as watched. Empty unless the whole statement has a known form. */
   readonly namespaces: readonly string[];
-  /** All words after "namespace". They can refute a limit, but never prove one. */
+  /** All words after "namespace". They can show that a namespace may be watched, but never that it isn't. */
   readonly words: readonly string[];
   /** The line is too long to be examined to its end. */
   readonly isCut: boolean;
@@ -18,7 +22,10 @@ const START_MS = 2 * 60_000;
 export const MAX_SCOPE_LINES = 20;
 const MAX_EXAMINED = 1_000;
 
-/** No type may come between the verb and "namespace": a program may also watch its settings in its own namespace. */
+/**
+ * The words allowed between "watch" and "namespace". Type names aren't among them, because an operator may watch just
+ * its settings in its own namespace.
+ */
 const FILLER = "only|just|the|following|a|single|one|these|multiple|specified|in|on|for|custom|resources|objects";
 const WATCHES = String.raw`\bwatch(?:ing|ed|es)?(?: (?:${FILLER})){0,5}[ _.-]?`;
 /** The Java Operator SDK writes this for each of its controllers. */

@@ -1,10 +1,15 @@
-// Classifies one line of a failed container's log by its words and the lines next to it. A "complaint" is any line that reports a failure.
+// Classifies one line of a failed container's log, by its words and the lines around it. A "complaint" is any line that
+// reports a failure.
+//
+// The aim is to tell the cause from its echoes. "Error: connection refused" gives a reason, "ERROR: failed to back up"
+// only names the operation, and "exit status 1" says nothing at all. A line that goes on to say "retrying" isn't a
+// complaint, because the program survived it.
 import { PYTHON_FRAME } from "./folding.ts";
 import type { LogRecord } from "../../../formats/log-lines/index.ts";
 
 /**
- * The complaints, from the weakest to the strongest. `vague` does not even say what has failed, and `summary` not why. `complaint` has no
- * level. `fatal` says that it ends the program, and `crash` is the head of a stack trace.
+ * The kinds of complaint, from weakest to strongest. `vague` doesn't even say what failed, and `summary` doesn't say
+ * why. `complaint` has no log level. `fatal` says that the program is ending, and `crash` starts a stack trace.
  */
 export const COMPLAINTS = ["vague", "summary", "complaint", "error", "fatal", "crash"] as const;
 
@@ -59,8 +64,11 @@ const COMPLAINT =
   /\b(?:errors?|fail(?:s|ed|ure)?|cannot|can't|could ?n[o']t|unable to|not found|missing|no such|denied|refused|forbidden|unauthorized|invalid|timed out|timeout|does not exist|no space left|not permitted|read-only file|unbound variable|not set|is required|segmentation fault|aborting|out of memory|unrecognized|unknown (?:flag|option|command))\b|^Killed$| at \S{1,200} line \d+\.$/i;
 /** Counts and settings that only contain such a word. */
 const HARMLESS = /\b(?:0|no|without) (?:errors?|fail\w{0,4})|\b(?:errors?|fail\w{0,4}|timeout)(?:=|: ?0\b)|^\+{1,9} /i;
-/** A code, unlike a count, follows the singular or comes before its own text: "error: 503", "failed: 403 Forbidden". */
+/**
+ * Matches a count such as "errors: 3". It doesn't match a status code, as in "error: 503" or "failed: 403 Forbidden".
+ */
 const COUNT = /\b(?:[Ee]rrors|ERRORS|[Ff]ail\w{0,4}|FAIL\w{0,4}|[Tt]imeout|TIMEOUT): ?\d+(?![\d:]| [A-Z][a-z]+\b(?!:))/;
+/** Words that show that the program carried on after the error. */
 const SURVIVED = /\b(?:retrying|will retry|retry in|trying again|ignor(?:ed|ing)|continuing|skipping|falling back)\b/i;
 
 /** A reason usually follows a colon. */
@@ -74,6 +82,7 @@ const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
 /** A full line of only words that ends within a sentence, as in the advice after an error. */
 const WRAPPED_PROSE = /^[A-Za-z ,.']{60,100}[a-z,]$/;
 
+/** Matches what a program logs while it's shutting down, which doesn't count as progress. */
 const WINDS_DOWN =
   /shut|stop|clos|exit|terminat|clean|delet|remov|releas|disconnect|destroy|roll(?:ing|ed) back|flush|fail|error|abort|elapsed|total time|finished at|^\W*\w*\W*$/i;
 const SUCCESS = /\b(?:succe\w{2,9}|connected|recovered|established|ready|done|completed?|OK)\b/i;
@@ -106,13 +115,13 @@ function complaintInRecord({ text, level }: LogRecord): LineKind | undefined {
   if (level === "info" || level === "warning") return undefined;
   if (SURVIVED.test(text) && level !== "fatal" && !ENDS_PROGRAM.test(text)) return undefined;
   if (level === undefined && (/^\s/.test(text) || (MARGIN.test(text) && !isMarked(text)))) return undefined;
-  return level === undefined ? complaintInWords(text) : kindOfError(text, level === "fatal");
+  return level === undefined ? complaintInWords(text) : classifyError(text, level === "fatal");
 }
 
 /** Evaluates only the words, whatever the level and the indentation of their line. */
 export function complaintInWords(line: string): LineKind | undefined {
   const text = line.replace(NPM_PREFIX, "").replace(MARGIN, "");
-  return isMarked(text) ? kindOfError(text, false) : plainComplaintIn(text);
+  return isMarked(text) ? classifyError(text, false) : plainComplaintIn(text);
 }
 
 function isMarked(text: string): boolean {
@@ -120,7 +129,7 @@ function isMarked(text: string): boolean {
 }
 
 /** "ERROR: failed to back up" often follows the line with the reason. */
-function kindOfError(text: string, isFatal: boolean): LineKind {
+function classifyError(text: string, isFatal: boolean): LineKind {
   const message = text.replace(LEVEL_PREFIX, "");
   if (isOnlyResult(message)) return "vague";
   if (NAMES_OPERATION.test(message) && !HAS_REASON.test(message)) return "summary";

@@ -44,7 +44,10 @@ function hasFields(text: string): boolean {
   return /^(?:\{|\w{1,20}=)/.test(text);
 }
 
-/** Takes the latest year in which the time is not in the future. Clocks and zones differ by less than a day. */
+/**
+ * Adds the year that klog omits: the latest one that doesn't put the time in the future. We allow a day for clock and
+ * time zone differences.
+ */
 function timeWithoutYear(rest: string, now: number): number {
   const year = new Date(now + DAY_MS).getUTCFullYear();
   const at = Date.parse(`${year}-${rest}`);

@@ -27,7 +27,7 @@ const TAR_END: Buffer = Buffer.alloc(512);
 export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { extract } = await import("tar-stream");
   const entries = extract();
-  // A failed stream drops what it has buffered, so the error has to wait.
+  // A failed stream drops its buffered data, so hold the error back until the earlier files have been read.
   let failure: Error | undefined;
   async function* untilFailure(): Bytes {
     try {
@@ -47,7 +47,8 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
     const { name, type, mtime, linkname } = entry.header;
     if (type === "directory") continue; // has no content, whatever its size says
     const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
-    // Without `return`: a reader that stops early would destroy the whole archive.
+    // This iterator has no `return`, because a reader that stops early would otherwise destroy the whole archive
+    // stream.
     const content: Bytes = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
     if (type === "file") yield { path: name, modifiedMs: mtime.getTime() || undefined, open: () => content };
     if (type === "symlink") yield { path: name, modifiedMs: undefined, link: linkname ?? "", open: () => content };
@@ -56,7 +57,7 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
   if (failure) throw failure;
 }
 
-/** The list of contents is at the end of a zip archive, so one that is not a file on disk is held in memory. */
+/** A zip archive's directory is at its end, so unless it's a file on disk, we have to buffer it, up to this size. */
 const MAX_ZIP_BYTES = 128 << 20;
 
 async function wholeZip(bytes: Bytes): Promise<Buffer> {
@@ -76,7 +77,7 @@ async function wholeZip(bytes: Bytes): Promise<Buffer> {
 /** Yields the files of a zip archive, given its path or its bytes. Reading a file throws if its checksum is wrong. */
 export async function* zipFiles(source: string | Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { fromBufferPromise, openPromise } = await import("yauzl");
-  // With decoded names, one path outside the root would end the whole archive.
+  // Keep the names raw. If yauzl decodes them, a single path outside the root makes it reject the whole archive.
   const options = { decodeStrings: false };
   const zip =
     typeof source === "string"

@@ -32,17 +32,23 @@ const PATHS: readonly RegExp[] = [
 /** `kubectl cluster-info dump --output-directory` writes the logs of all containers of a pod into one file. */
 const POD_PATH = /(?:^|[\\/])(?<namespace>[^\\/]+)[\\/](?<pod>[^\\/]+)[\\/]logs\.txt$/;
 
-/** A cluster has at most 300,000 containers. */
+/** The most log locations to remember. That's enough for any cluster, which has at most 300,000 containers. */
 const MAX_MARKED_LOGS = 500_000;
 
-/** Remembers where the logs of containers are in a dump, and reads one only when `copyLog` asks for it. */
+/**
+ * Remembers where each container log is in a dump, and only reads one when `copyLog` asks for it.
+ *
+ * A support bundle may hold gigabytes of logs, and we don't know which ones matter until the checks have run. So we
+ * note the locations while reading the objects, and read the file again later. Input from a pipe can't be read twice,
+ * so the ends of the logs between its objects stay in memory (see `LogEnds`).
+ */
 export class DumpLogs implements LogFiles {
   readonly #snapshot: ClusterSnapshot;
   readonly #files: Map<string, () => Bytes> = new Map();
   /** By the key of a log or a pod. */
   readonly #copiers: Map<string, LogCopier> = new Map();
   readonly #byArchive: Map<ArchiveReader, LogCopier> = new Map();
-  /** The reads that have not begun. The requests of one turn of the event loop share one read of a file. */
+  /** The reads that haven't started yet. Requests from the same turn of the event loop share one pass over a file. */
   readonly #pending: Map<LogCopier, PendingCopy> = new Map();
   readonly #ends: LogEnds = new LogEnds();
 
@@ -69,7 +75,9 @@ export class DumpLogs implements LogFiles {
     this.#copiers.set(key, copier);
   }
 
-  /** Returns what receives the logs between the objects of one file. Without `reopen`, their ends stay in memory. */
+  /**
+   * Returns the handler for logs that appear between a file's objects. Without `reopen`, their ends are kept in memory.
+   */
   within(reopen: (() => Bytes) | undefined): OpenLog {
     const copier = reopen && ((sinks: LogSinks) => copyMarked(reopen(), sinks));
     return ({ namespace, pod, container }) => {
@@ -91,7 +99,10 @@ export class DumpLogs implements LogFiles {
     return (await copied).has(key);
   }
 
-  /** Returns the key of a log. While a container waits for its restart, the kubelet returns the previous run as the current log too. */
+  /**
+   * Returns the key under which a log is stored. While a container is waiting to restart, the kubelet serves its
+   * previous run as the current log, so we can fall back on that.
+   */
   #keyOfRun(namespace: string, { pod, container, previous }: ContainerLog): string {
     const key = logKey(namespace, pod, container, previous);
     if (!previous || this.#files.has(key) || this.#copiers.has(key)) return key;

@@ -33,9 +33,12 @@ export interface DumpedType {
   readonly objects: Map<string, DumpedDigest>;
   /** The UID and version of each object, including those outside the profile's `fieldSelector`. */
   readonly known: Map<string, ObjectVersion>;
-  /** The newest object per controller that has left the profile's `fieldSelector`, such as a bound pod. It proves a reaction. */
+  /**
+   * For each controller, the newest object that no longer matches the profile's `fieldSelector`, such as a pod that has
+   * been scheduled. It proves that the controller was working.
+   */
   readonly handled: Map<string | undefined, DumpedDigest>;
-  /** The namespaces of all its objects. "" represents none. */
+  /** The namespaces of its objects, with "" for cluster-scoped ones. */
   readonly namespaces: Set<string>;
   hasStatus: boolean;
 }
@@ -48,7 +51,14 @@ interface DumpedTypes {
   readonly links: RbacLinks;
 }
 
-/** Keeps a digest of each object in a dump whose type has a profile. With `findsOthers`, also of the other types that may have a status. */
+/**
+ * Collects a digest of each object in a dump whose type has a profile. With `findsOthers`, it also covers other types
+ * that may have a status.
+ *
+ * A dump has no API discovery, so we learn about each type from its objects. If no Widget has a status, for example,
+ * the type may simply have no controller. So `add` keeps everything, and `list` decides what to check once the whole
+ * dump has been read.
+ */
 export class DumpedDigests {
   readonly #profiles: readonly Profile[];
   readonly #findsOthers: boolean;
@@ -59,7 +69,10 @@ export class DumpedDigests {
   readonly #types: Map<string, DumpedType> = new Map();
   readonly #unread: Map<DumpedType, Unread> = new Map();
   readonly #undecodable: Set<DumpedType> = new Set();
-  /** The types, by group and kind, that own a workload whose status was cut. Some of their objects would seem to own no workload. */
+  /**
+   * The types, by group and kind, that own a workload whose status was cut off. We drop such a workload, so its owner
+   * would wrongly appear to have none.
+   */
   readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
   readonly #roles: RoleIndex = new RoleIndex();
   #hasCutRoles = false;
@@ -109,7 +122,7 @@ export class DumpedDigests {
       this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
     }
     if ("why" in result) return void this.#undecodable.add(dumped);
-    // The copy does not keep the text of the file in memory.
+    // Copy the digest, because its substrings would otherwise keep the file's text in memory.
     const whole = structuredClone(result.object) as Digest;
     return damage === undefined ? whole : this.#usablePart(dumped, whole);
   }
@@ -238,7 +251,7 @@ function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Jso
   });
 }
 
-/** No scheduler has bound the mirror of a static pod, or a pod whose author has named a node. */
+/** Whether a pod got its node without the scheduler, because it mirrors a static pod or its author set `nodeName`. */
 function wasCreatedOnNode(json: Json): boolean {
   const writes = jsonAt(json, ["metadata", "managedFields"]);
   return (

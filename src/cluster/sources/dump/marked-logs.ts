@@ -53,7 +53,7 @@ export class MarkedLogs {
     this.#isFirstLine = true;
   }
 
-  /** The mark follows on the same line if the last line of the log is incomplete. */
+  /** Adds a piece of the current log. If the log has no final newline, the END mark is on the same line. */
   #addText(piece: string, markAt: number): void {
     if (this.#isFirstLine && NO_LOG.test(piece)) this.#writer = undefined;
     this.#isFirstLine = false;
@@ -64,8 +64,9 @@ export class MarkedLogs {
   }
 }
 
+/** The total memory for the ends of all logs. */
 const MAX_BYTES = 32 << 20;
-/** Memory for a log without text. */
+/** The estimated memory per log, apart from its text. It limits how many logs are kept. */
 const OVERHEAD_BYTES = 256;
 const NEWLINE = 10;
 
@@ -74,7 +75,12 @@ interface LogEnd {
   readonly isWhole: boolean;
 }
 
-/** Keeps the ends of logs that cannot be read again, as from a pipe. Above `maxBytes` in total, the longest lose their first lines. */
+/**
+ * Keeps the ends of logs that can't be read a second time, such as those from a pipe.
+ *
+ * Each log may use a quarter of `maxBytes` at first. Whenever the total is exceeded, that allowance is halved and all
+ * logs are trimmed to it, so the longest ones lose their first lines and short ones stay whole.
+ */
 export class LogEnds {
   readonly #maxBytes: number;
   readonly #ends: Map<string, LogEnd> = new Map();
@@ -115,7 +121,7 @@ export class LogEnds {
     const end = this.#ends.get(key);
     if (!end) return false;
     const { bytes, isWhole } = end;
-    // Half a line may have half a credential.
+    // Drop a partial first line, because the masking wouldn't recognize half of a credential.
     const lines = isWhole ? bytes : bytes.subarray(bytes.indexOf(NEWLINE) + 1 || bytes.length);
     if (!isWhole && lines.length === 0) return false;
     if (!isWhole) sink.lacksStart?.();

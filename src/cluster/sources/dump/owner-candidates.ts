@@ -16,7 +16,12 @@ interface OwnerCandidate<O> {
   readonly objects: O[];
 }
 
-/** Finds the custom types in a dump or recording that control Jobs. It keeps all custom resources until the last Job was observed. */
+/**
+ * Finds the custom types in a dump or a recording that control Jobs.
+ *
+ * A Backup may come earlier in the file than the Job that it owns, so we can't tell yet whether it matters. We
+ * therefore keep every custom resource as a candidate, and `owners` picks among them after the last Job has been seen.
+ */
 export class OwnerCandidates<O> {
   readonly #known: ReadonlySet<string>;
   readonly #candidates: Map<string, OwnerCandidate<O>> = new Map();

@@ -1,3 +1,8 @@
+// Walks the paths that the user passed, and hands each file's text to the parsers.
+//
+// Suppose that the path is a zip from a support ticket, with a tar.gz of YAML files inside. We recognize each layer by
+// its first bytes, and unpack it as a stream, without writing to disk. A damaged file becomes a note on the dump, and
+// the other files are still read.
 import { createReadStream, type Stats } from "node:fs";
 import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { join, posix, relative, resolve } from "node:path";
@@ -103,7 +108,8 @@ async function leadsInto(link: string, paths: readonly string[]): Promise<boolea
 }
 
 function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
-  // Whole chunks for thousands of small files would cause many garbage collections. A pipe has no size.
+  // Size the buffer to the file, because full chunks for thousands of small files cause a lot of garbage collection. A
+  // pipe has no size.
   const highWaterMark = size > 0 && size < CHUNK_BYTES ? size : undefined;
   return {
     name: oneLine(path),
@@ -123,7 +129,7 @@ interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expect
   readonly seen: { files: number };
 }
 
-/** A file that ends within its magic number shows its format only by its name. */
+/** A file shorter than this was cut off within its magic number, so only its name shows that it was an archive. */
 const MAGIC_BYTES = 6;
 const PACKED = /\.(?:t?[gx]z|zip|tar)$/i;
 
@@ -218,9 +224,12 @@ function readerOf(path: string): ArchiveReader {
   };
 }
 
-/** A support system may pack an attachment again. An archive can also contain itself. */
+/**
+ * How deeply archives may be nested. A support system may pack an attachment again, but we need a limit, because an
+ * archive can contain itself.
+ */
 const MAX_ARCHIVE_DEPTH = 3;
-/** A must-gather has a file per pod, and a cluster has at most 150,000 pods. */
+/** The most files to read from one archive. A must-gather has one per pod, and a cluster has at most 150,000 pods. */
 const MAX_FILES = 500_000;
 const MAX_PATH_LENGTH = 1_024;
 

@@ -4,14 +4,14 @@ import { JsonParser } from "./json.ts";
 import { MarkedLogs, type OpenLog } from "./marked-logs.ts";
 import { YamlParser } from "./yaml.ts";
 
-/** PowerShell appends UTF-16 to any file. */
+/** Detects UTF-16 lines in a UTF-8 file. PowerShell appends in UTF-16, whatever the file's encoding is. */
 // oxlint-disable-next-line no-control-regex -- every other byte is zero
 const UTF_16 = /\0[^\0]\0|^\0\n$/;
 /** kubectl prints the types that it could read, and an error for each of the others. */
 const KUBECTL_ERROR =
   /^(?:Error from server\b|error: (?:the server|You must) |Unable to connect to the server|The connection to the server )/;
 
-/** What users pass by mistake, by its first line. */
+/** Recognizes, by its first line, output that users pass by mistake. */
 const NOT_A_DUMP: readonly (readonly [RegExp, string])[] = [
   [/^Name: {2,}\S/, "is the output of kubectl describe"],
   [/^(?:NAMESPACE|NAME|LAST SEEN)(?: {2,}|[,\t])[A-Z]/, "is a table"],
@@ -20,8 +20,11 @@ const NOT_A_DUMP: readonly (readonly [RegExp, string])[] = [
 const SKIPPING: ObjectParser = { endsBefore: (line) => /^(?:apiVersion:|\{)/.test(line), add: () => {}, end: () => {} };
 
 /**
- * Splits text into sections, and parses each as JSON or YAML. A file has several sections if it is the log of a terminal, or if output in
- * another format was appended to it.
+ * Splits text into sections, and parses each one as JSON or YAML.
+ *
+ * Suppose that someone pastes a terminal session: a prompt, some YAML, another prompt, and then JSON. Each section gets
+ * its own parser, chosen by its first character. It ends at a line that can't belong to it, or where a container log
+ * begins.
  */
 export class SectionParser {
   readonly #onParsed: (parsed: Parsed) => void;

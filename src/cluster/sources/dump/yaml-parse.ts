@@ -41,7 +41,10 @@ const SCHEMA: Schema = CORE_SCHEMA.withTags(
   { ...seqTag, carrierIsResult: false },
 );
 
-/** kubectl writes no aliases. Aliases of aliases grow exponentially: with ten, an object becomes at most 40 times as large. */
+/**
+ * The most aliases per object. kubectl writes none, and nested ones grow exponentially. With ten, an object can become
+ * at most 40 times as large.
+ */
 const MAX_ALIASES = 10;
 
 /** `json` accepts duplicate keys. */
@@ -65,18 +68,22 @@ export function parseYaml(text: string, line: number): Parsed {
 
 /** Where an anchor or an alias can be. Text in a value may look the same. */
 const MAY_HAVE_NAMES = /(?:^|[:,[-]) *[&*][\w-]/m;
-/** A longer item shares nothing, because its aliases could make its anchors very large. */
+/** A longer item is parsed without sharing anchors, because its aliases could make those very large. */
 const MAX_SHARING_LENGTH = 256 * 1_024;
-/** Aliases may add this many times the text that was read. */
+/** Aliases may expand the list by at most this multiple of the text read so far. */
 const MAX_GROWTH = 20;
 
 /**
- * Parses the items of one list, in which an alias can refer to an anchor of an earlier item, as PyYAML writes them. Such an item is parsed
- * behind the values that it needs. If they are beyond the limits, its aliases are reported as unidentified.
+ * Parses the items of one list separately, although they may share anchors.
+ *
+ * PyYAML writes a repeated value once, as `&id001`, and refers to it from later items as `*id001`. So we remember each
+ * anchor's value, and put the ones that an item needs in front of it before parsing. The anchors last until the list
+ * ends. Beyond the size limits, an alias is reported as unidentified.
  */
 export class ItemParser {
   /** Values as JSON, which is also YAML. */
   readonly #anchors: Map<string, string> = new Map();
+  /** How much memory is left for remembering anchors. */
   #room: number = MAX_OBJECT_LENGTH;
   /** How much text aliases may still add. */
   #credit: number = MAX_SHARING_LENGTH;

@@ -4,7 +4,12 @@ import { type KubeObject, type Resource, resourceName } from "../../../library/k
 import { requiredTypes } from "../checked-types.ts";
 import { type CacheLateness, CachedObjects } from "./cached-objects.ts";
 
-/** The set of informers that the checks of Jobs read. No object is in two of them, and more may be added later. */
+/**
+ * The informers that the Job checks read. No object is in more than one of them.
+ *
+ * Informers can be added at any time, for example when we discover a new type that owns Jobs, and are never removed. A
+ * handler passed to `follow` is also attached to the later ones.
+ */
 export class CheckedCaches {
   readonly lateMsOf: CacheLateness;
   readonly #clock: Clock;
@@ -29,7 +34,7 @@ export class CheckedCaches {
     return [...this.#informers];
   }
 
-  /** Returns the informers that have started, which those of types that are not installed do not. */
+  /** Returns the informers that have started. One whose type isn't installed hasn't. */
   started(): readonly Informer[] {
     return this.all().filter((informer) => informer.status().state !== "starting");
   }
@@ -56,7 +61,10 @@ export class CheckedCaches {
     return this.#registrations.every(([informer, registration]) => !informer.hasSynced() || registration.hasSynced());
   }
 
-  /** Returns the time up to which the caches of these types are current. Always pass the same array: it is the key of a map. */
+  /**
+   * Returns the time up to which the caches of these types are current. Always pass the same array, because its
+   * identity is the key of a map that's never cleared.
+   */
   seenUntil(types: readonly Resource[]): number {
     return getOrCreate(this.#clocks, types, () =>
       new CachedObjects(() => this.started()).seenUntil(types, this.#clock, this.lateMsOf),

@@ -12,7 +12,10 @@ interface WatchedDiscoveredOptions extends WatchSlotsOptions {
   readonly env: Env;
 }
 
-/** Runs a `DigestCache` for each discovered type that `WatchSlots` admits, in the background, so that a slow type delays nothing else. */
+/**
+ * Watches the discovered types, which have no profile. Each type that `WatchSlots` admits gets a `DigestCache`, which
+ * runs in the background so that a slow type delays nothing else. The cache is dropped when its run in that slot ends.
+ */
 export class WatchedDiscovered implements DiscoveredDigests {
   readonly #options: WatchedDiscoveredOptions;
   readonly #slots: WatchSlots;

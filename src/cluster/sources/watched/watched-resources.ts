@@ -44,14 +44,19 @@ const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
   [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
 );
 
-/** The name of a cache is a label of its metrics. For the types below k8s.io, it is released without a suffix. */
+/**
+ * Whether the type's cache keeps a name without a suffix. The name is a metric label, and was released that way for the
+ * groups under k8s.io.
+ */
 function hasPlainCacheName({ group }: WatchedResource): boolean {
   return group.endsWith(".k8s.io");
 }
 
 /**
- * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
- * lists, and cached as soon as they are served.
+ * Caches the metadata of the types in `--watch-resource`.
+ *
+ * Suppose that the user names a type whose CRD isn't installed yet. We log that once, and count a failed list on every
+ * discovery. As soon as the API server serves the type, its cache starts and the problem is cleared.
  */
 export class WatchedResources {
   readonly #options: WatchedResourcesOptions;
