@@ -1,3 +1,8 @@
+// Reports a CronJob whose Jobs pile up.
+//
+// Suppose that a CronJob starts a run every minute, and its image can't be pulled. The history limits only apply to
+// finished Jobs, so nothing is ever cleaned up. Jobs with a ready pod and suspended Jobs don't count, because those may
+// overlap or queue by design.
 import { compareText } from "../../library/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../library/kube/index.ts";
 import {
@@ -49,7 +54,7 @@ export const tooManyJobs: Check<CronJob> = {
     if (all.length <= max) return undefined;
     const waiting = dated(all.filter(isNotStarting), createdSince);
     const jobs = waiting.length > max ? waiting : dated(all.filter(isFinishedJob), finishedSince);
-    // The oldest Job that exceeds the limit shows since when there are too many.
+    // The Jobs are sorted oldest first, so this is the one that first took the count over the limit.
     const first = jobs[max];
     if (!first) return undefined;
     return {

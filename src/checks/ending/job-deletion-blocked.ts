@@ -54,7 +54,7 @@ export const jobDeletionBlocked: Check<Job> = {
     if (!since) return undefined;
     const [custom] = finalizers.filter((finalizer) => finalizer !== FOREGROUND).toSorted();
     const finalizer = oneLine(custom ?? FOREGROUND);
-    // The kubelet has nothing to do for a pod that has not been deleted.
+    // Only suspect the node if a pod has been deleted, because otherwise the kubelet has nothing to do.
     const terminating = pods.find(isTerminating);
     return {
       reason: custom === undefined ? "ForegroundDeletion" : "CustomFinalizer",

@@ -1,3 +1,8 @@
+// Reports an owner whose Job is rejected by the API server.
+//
+// Suppose that an operator builds a Job with an invalid label. No Job ever exists, so the Job checks have nothing to
+// look at, and the only trace is a Warning event on the owner. Reading events costs an API call, so we only do it for
+// an unready owner without Jobs that's between five minutes and three hours old.
 import { type DeepReadonly, type Event, resources } from "../../library/kube/index.ts";
 import { bySince, firstSeen, nameOf, quoted, showEvents, warningAfter } from "../../cluster/findings/index.ts";
 import {
@@ -14,7 +19,7 @@ import type { Check } from "../definition.ts";
 
 const WARNING_MS = 5 * 60_000;
 
-/** Errors of the API server about a Job, and what controllers put before the error of a webhook. */
+/** Matches the API server's errors about a Job, and the prefix that controllers put before a webhook's error. */
 const REJECTED =
   /\b[Jj]obs?\.batch "([a-z0-9.-]{1,253})" is (?:invalid|forbidden)|\b[Jj]ob "([a-z0-9.-]{1,253})" creation failed/;
 

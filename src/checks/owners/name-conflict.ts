@@ -1,3 +1,7 @@
+// Reports an owner that can't start a run, because an old Job still has the name that it needs.
+//
+// A single "already exists" error is normal when a controller's cache is briefly stale. So we only report it if the
+// owner stays unready, and a Job with that name really exists.
 import { type DeepReadonly, resources } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
@@ -22,7 +26,7 @@ import {
 } from "../../cluster/findings/index.ts";
 import { masked } from "../../formats/mask/index.ts";
 
-/** Also delays the lookup of events, which an owner that has just become unready is not worth. */
+/** We also wait this long before reading events, so that an owner that's only briefly unready costs no API call. */
 const WARNING_MS = 5 * 60_000;
 
 export function nameConflict(rules: OwnerRules): Check<OwnerObject> {

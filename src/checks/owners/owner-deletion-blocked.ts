@@ -1,3 +1,8 @@
+// Reports a deleted owner whose finalizer is waiting for a cleanup Job.
+//
+// Suppose that someone deletes a Terraform resource, and its destroy Job fails on expired credentials. The finalizer
+// then stays forever. We say nothing while a destroy Job is running. Otherwise the newest one, or the lack of any,
+// determines the reason.
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
@@ -83,7 +88,7 @@ function findBlocker(
   cluster: ClusterView,
 ): DeletionBlocker | undefined {
   const jobs = jobsOfOwner(owner, rules, cluster);
-  // Unless the rules name the finalizers, an owner without Jobs may wait for something else.
+  // An owner without any Jobs may be waiting for something else, unless the rules say that this finalizer needs a Job.
   if (!jobs || (jobs.length === 0 && rules.finalizers === undefined)) return undefined;
   const destroyJobs = jobs.filter((job) => isDestroyJob(job, deleted, rules));
   if (destroyJobs.some(isRunning)) return undefined;

@@ -1,3 +1,8 @@
+// Reports a Job that creates pods without end.
+//
+// With `parallelism: 1` and `backoffLimit: 6`, the spec accounts for about seven unsuccessful pods. If there are more
+// than 70, their failures evidently aren't counting toward the limit. The finding's age counts from the creation of the
+// first pod over that number.
 import type { DeepReadonly, Job, Pod } from "../../library/kube/index.ts";
 import { changes, identifier, kubectl, nameOf, sinceOf, warningAfter } from "../../cluster/findings/index.ts";
 import { podSelectorOf } from "../../cluster/objects/index.ts";

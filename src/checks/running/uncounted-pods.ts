@@ -1,3 +1,7 @@
+// Reports a Job whose finished pods are never added to its counters.
+//
+// A busy Job always has some uncounted pods, so the list only matters if it stays exactly the same. The API has no
+// timestamp for that, so the age counts from when we first saw this set of UIDs, and starts over when it changes.
 import { oneLine } from "../../library/base/index.ts";
 import type { Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";

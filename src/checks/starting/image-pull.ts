@@ -1,3 +1,8 @@
+// Reports a Job whose image can't be pulled, with the reason if we can find it.
+//
+// Suppose that a tag is mistyped. While the kubelet is backing off, the container's status may only repeat the image
+// name, so we fall back on the pod's events for the registry's error. If the CronJob has been corrected since, we say
+// so, because the existing Job will never pick up the fix.
 import { omitUndefined } from "../../library/base/index.ts";
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import {
@@ -102,7 +107,7 @@ function failedImageOf({ image, message }: WaitingContainer): string {
   return named === undefined || nameAndTag(named)[0] === nameAndTag(image)[0] ? image : quoted(named);
 }
 
-/** Returns the pull error. Empty before Kubernetes 1.32, where the message of a container in backoff only repeats the image. */
+/** Returns the pull error from the container's status. Before Kubernetes 1.32, it's empty during a backoff. */
 function errorInStatus({ message }: WaitingContainer): string {
   return message.replace(/^Back-off pulling image "[^"]*"(: ErrImagePull: |: )?/, "");
 }

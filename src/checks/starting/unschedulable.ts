@@ -14,7 +14,10 @@ import {
 } from "../../cluster/objects/index.ts";
 import { firstLines, nameOf, quoted, readEvents, pickSince, warningAfter } from "../../cluster/findings/index.ts";
 
-/** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
+/**
+ * Matches a message in which every node fails for one reason that doesn't depend on the pod's selectors or affinities.
+ * Only then can we assume that pods with the same message share a cause.
+ */
 const ONE_OBSTACLE =
   /^0\/\d+ nodes are available: \d+ (?:node\(s\) had )?(untolerated taint \{[^}]*\}(?: or taint \{[^}]*\})*|Insufficient [^\s,]+|Too many pods)\.$/;
 

@@ -1,3 +1,7 @@
+// Reports a pod that can't start because of a volume. This can happen at two stages.
+//
+// An unbound claim keeps the pod from being scheduled, and shows in its PodScheduled condition. A failed attach or
+// mount comes later, and only shows in events, while the pod just says ContainerCreating.
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
@@ -62,11 +66,11 @@ export const volumeMount: Check<Job> = {
     return oldest && lookupFrom(oldest.since?.sinceMs ?? 0, cluster);
   },
   evaluate(job, cluster, now) {
-    return unboundClaim(job, cluster) ?? failedMount(job, cluster, now);
+    return checkClaims(job, cluster) ?? checkMounts(job, cluster, now);
   },
 };
 
-function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
+function checkClaims(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
   const waiting = unschedulablePods(job, cluster).filter(({ condition }) => claimProblem(condition));
   const [first] = waiting;
   const reason = first && claimProblem(first.condition);
@@ -85,8 +89,11 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   };
 }
 
-/** Reports mount and attach errors from events of any age: a disk that another node holds is reported only once. */
-function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+/**
+ * Reports mount and attach errors, however old their events are, because a disk that another node holds is only
+ * reported once.
+ */
+function checkMounts(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const starting = startingPods(job, cluster);
   const [oldest] = starting;
   if (!oldest || now < lookupFrom(oldest.since?.sinceMs ?? 0, cluster)) return undefined;

@@ -1,3 +1,8 @@
+// Tells a Job that Kueue will never admit from one that's just waiting its turn.
+//
+// Suppose that a Job requests 16 GPUs, and its ClusterQueue's maximum is 8. It looks as pending as any other, but no
+// amount of waiting will help. Kueue often only says so in the text of the `QuotaReserved` condition, so we parse that.
+// If any flavor might still fit, we leave the Job to the `queued` check.
 import { oneLine } from "../../library/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
@@ -64,7 +69,7 @@ export const kueueInadmissible: Check<Job> = {
     const wait = kueueWaitOf(job, cluster, now);
     if (!wait?.workload || !isUnadmitted(wait)) return undefined;
     const { workload, sinceMs, sinceSource } = wait;
-    const obstacle = workload.spec.active === false ? deactivation(workload) : quotaObstacle(workload);
+    const obstacle = workload.spec.active === false ? deactivation(workload) : findQuotaObstacle(workload);
     if (!obstacle) return undefined;
     const { condition, step, ...text } = obstacle;
     const changed = sinceOf(condition?.lastTransitionTime, `Workload condition ${condition?.type}`);
@@ -105,8 +110,11 @@ const QUEUE_PROBLEM =
 
 const MISCONFIGURED = /doesn't match ClusterQueue selector|resources validation failed|didn't satisfy LimitRange/;
 
-/** Older versions of Kueue have only the reasons Pending and Inadmissible, so the message decides first. */
-function quotaObstacle(workload: DeepReadonly<KueueWorkload>): AdmissionBlocker | undefined {
+/**
+ * Finds a lasting obstacle in the `QuotaReserved` condition. We look at the message first, because older Kueue versions
+ * only have the reasons Pending and Inadmissible.
+ */
+function findQuotaObstacle(workload: DeepReadonly<KueueWorkload>): AdmissionBlocker | undefined {
   const condition = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (condition?.status !== "False") return undefined;
   const { reason: reported = "", message: words = "" } = condition;
@@ -161,14 +169,17 @@ const TOO_LARGE =
   /insufficient quota for \S+ in flavor ([\w.-]+)(?:, [^,]{0,200} > maximum capacity| in ClusterQueue)/g;
 const UNFIT = /flavor ([\w.-]+) doesn't match node affinity|untolerated taint \S[^}]{0,400}\} in flavor ([\w.-]+)/g;
 
-/** Returns why no flavor can ever fit, from Kueue's reasons for each. Undefined if one is only in use, and so worth waiting for. */
+/**
+ * Returns why none of the flavors can ever fit a pod set. Returns undefined if one is merely in use, and so worth
+ * waiting for.
+ */
 function misfitOfPodSet(message: string): FlavorMisfit | undefined {
   if (/resource \S+ unavailable in ClusterQueue/.test(message)) return "NoMatchingFlavor";
   const flavorsIn = (pattern: RegExp): readonly (string | undefined)[] =>
     [...message.matchAll(pattern)].map(([, first, second]) => first ?? second);
   const tooLarge = flavorsIn(TOO_LARGE);
   const never = new Set([...tooLarge, ...flavorsIn(UNFIT)]);
-  // What Kueue says about a topology names no flavor.
+  // Kueue's messages about topology don't name a flavor, so assume that one may fit.
   const mayFit = message.includes('topology "') || flavorsIn(/\bflavor ([\w.-]+)/g).some((name) => !never.has(name));
   if (never.size === 0 || mayFit) return undefined;
   return tooLarge.length > 0 ? "ExceedsMaxQuota" : "NoMatchingFlavor";

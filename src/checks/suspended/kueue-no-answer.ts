@@ -1,3 +1,8 @@
+// The part of `kueue-inadmissible` that notices when Kueue itself isn't responding.
+//
+// Suppose that a Job's Workload still has no status after a few minutes. Kueue may be down, but it also writes nothing
+// to Workloads behind the head of a StrictFIFO queue. So we only report it if the queues' counts show that no other
+// Workload is waiting.
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import {
   describeObject,
@@ -26,10 +31,13 @@ import { noAnswer } from "../controller-checks.ts";
 
 const NO_ANSWER_MS = noAnswer.thresholds.warningMs;
 
-/** Never critical: Kueue may be told to ignore the namespace, or to admit nothing until the pods of another Workload are ready. */
+/**
+ * Never critical, because Kueue may be configured to ignore the namespace, or to admit nothing until another Workload's
+ * pods are ready.
+ */
 const NO_ANSWER = { cause: KUEUE_CAUSE, thresholds: warningAfter(NO_ANSWER_MS) } as const;
 
-/** The part of `kueue-inadmissible` that finds an unresponsive Kueue: the Job has no Workload, or that has no status and is next. */
+/** Reports a Job that has no Workload, or whose Workload is next in line but has no status. */
 export function kueueNoAnswer(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const wait = kueueWaitOf(job, cluster, now, NO_ANSWER_MS);
   if (!wait) return undefined;
@@ -82,14 +90,14 @@ function queuesWithoutOthers(
   cluster: ClusterView,
 ): readonly string[] | undefined {
   const local = queueName ? cluster.find(lookupResources.localQueues, { namespace, name: queueName }) : undefined;
-  // Kueue reports a missing queue in the status of the Workload.
+  // A running Kueue would have reported the missing queue in the Workload's status.
   if (local === null) return [`LocalQueue ${quoted(`${namespace}/${queueName}`)}: not found`];
   const name = local?.spec.clusterQueue;
   const shared = name ? cluster.find(lookupResources.clusterQueues, { name }) : undefined;
   if (!local || shared === undefined) return undefined;
   const inLocal = local.status.pendingWorkloads ?? 0;
   const inShared = shared?.status.pendingWorkloads ?? 0;
-  // The counts include this Workload only if Kueue has seen it.
+  // If the LocalQueue counts one Workload, that may be ours. Any count beyond that means that another one is waiting.
   if (Math.max(inLocal, inShared) > Math.min(inLocal, 1)) return undefined;
   return [
     `${nameOf("LocalQueue", local)}: pendingWorkloads ${inLocal}`,

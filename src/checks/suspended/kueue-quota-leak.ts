@@ -89,7 +89,10 @@ function jobOf(
   return job && job.metadata.uid !== uid ? null : job;
 }
 
-/** The garbage collector deletes the Workload of a deleted Job. If it does not, the API has no time for the Job's deletion. */
+/**
+ * Returns when the Job was deleted. The garbage collector normally deletes the Workload with it, which gives us a
+ * timestamp. Otherwise we use the time when we first noticed.
+ */
 function jobDeletedSince(
   workload: DeepReadonly<KueueWorkload>,
   leak: string,

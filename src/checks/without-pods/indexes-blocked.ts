@@ -52,7 +52,7 @@ export const indexesBlocked: Check<Job> = {
   },
 };
 
-/** Returns when the last pod ended. Without any pod, the API has no time for that, so the first observation counts. */
+/** Returns when the last pod ended. If no pod is left to show that, uses the time when we first saw this status. */
 function stoppedSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
   const ends = cluster.podsOf(job.metadata.uid).map(endOf);
   const since = ends.length > 0 ? latestOf(startedSince(job), ...ends) : undefined;

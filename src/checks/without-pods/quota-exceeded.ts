@@ -56,7 +56,10 @@ export const quotaExceeded: Check<Job> = {
   },
 };
 
-/** Whether each pod that ends makes room for the next. Only the pods of an Indexed Job can know of, and so wait for, each other. */
+/**
+ * Whether the Job still makes progress under the quota, because each pod that ends makes room for the next. An Indexed
+ * Job that runs all of its pods at once may not, since they can wait for each other.
+ */
 function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
   const { completionMode, parallelism = 1, completions = 1 } = spec;
   return (status.active ?? 0) > 0 && (completionMode !== "Indexed" || parallelism < completions);
@@ -64,7 +67,9 @@ function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
 
 const USAGE = /used: (\S+), limited: (\S+)/;
 
-/** Describes the quota's limit. Omits the usage, which changes with every other pod of the namespace. */
+/**
+ * Describes the quota's limit. It leaves out the current usage, which changes with every other pod in the namespace.
+ */
 function shortage(words: string): string {
   const limited = USAGE.exec(words)?.[2];
   if (limited === undefined) return words;
