@@ -8,7 +8,7 @@ import { SELECTED_QUEUE, WAIT } from "./queues.ts";
 import { SKIPS_OF_PROCESSES } from "./skips.ts";
 import { everSeen } from "./worst-lines.ts";
 
-const NEEDS_LIBRARY = "needs a library";
+const NEEDS_LIBRARY = "needs a Stalewatch library";
 
 function small(title: string, legend: string, description: string, perSecond: string): PanelSpec {
   const queries = [{ legend, expr: `round(60 * ${perSecond}, 0.01)` }];

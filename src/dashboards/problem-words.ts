@@ -16,9 +16,8 @@ const COLORS: Readonly<Record<StatusSeverity, Color>> = {
   critical: "red",
 };
 
-/** A stale cache outranks its alert, so these only show while the alert outlasts its problem, or the cache's state is unknown. */
-const WAS_STALLED: Wording = ["Cache alert", "A cache was stalled until recently. To check it, run: stalewatch lag"];
-const WAS_LAGGING: Wording = ["Cache alert", "A cache was lagging until recently. To check it, run: stalewatch lag"];
+/** A stale cache outranks an alert of the same severity. This shows if the alert outlasts its problem, or if a long lag makes it critical. */
+const CACHE_ALERT: Wording = ["Cache alert", "A cache is stale, or was until recently. Run: stalewatch lag"];
 
 /** By the name of the alert without its prefix. */
 const ALERTS: Readonly<Record<string, Wording>> = {
@@ -27,11 +26,11 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   LeaderMissing: ["No leader", "No replica holds its Lease, so its controllers are idle. Check its pods."],
   ControllerDown: ["Unavailable", "Every replica is down, keeps crashing or isn't the leader. Check its pods."],
   Down: ["Sidecar down", "The sidecar's metrics and findings are missing. Check its pod."],
-  WatchStalled: WAS_STALLED,
-  CacheStalled: WAS_STALLED,
-  CacheNeverSynced: WAS_STALLED,
-  WatchLagging: WAS_LAGGING,
-  CacheLagging: WAS_LAGGING,
+  WatchStalled: CACHE_ALERT,
+  CacheStalled: CACHE_ALERT,
+  CacheNeverSynced: CACHE_ALERT,
+  WatchLagging: CACHE_ALERT,
+  CacheLagging: CACHE_ALERT,
   WriteLoop: ["Write loop", "Its own writes keep triggering it. Its log names the object."],
   ControllerNotAnswering: ["Not responding", "Objects are waiting for it. To see why, run: stalewatch controllers"],
   WatchFailing: ["Watches failing", "Its lists or watches keep failing. Check its permissions and its log."],

@@ -13,7 +13,7 @@ import {
   withExportedName,
   WORKLOAD_OF_POD,
 } from "../alerting/index.ts";
-import { PROCESS } from "./panels.ts";
+import { PROCESS, SIDECAR } from "./panels.ts";
 
 /** The labels that identify a row of the table. */
 export const ROW = "cluster, program_id";
@@ -50,21 +50,42 @@ export function withProgramName(identified: string, neighbors: string): string {
   return relabel(named, copyLabel("name", "program"));
 }
 
-/**
- * Identifies the selected processes that existed within `window`, and those in `more`. It adds the `program_id` label, and in `name` the
- * id without its namespace.
- */
-export function programIds(window: string, ...more: readonly string[]): string {
-  // A standby of controller-runtime has no queues.
-  const signs = [`workqueue_adds_total{${PROCESS}}`, `${LEADER}{${PROCESS}}`].map((sign) => seenWithin(window, sign));
-  const identified = identify(seenWithin(window, `${PROGRAM_INFO}{${PROCESS}}`), [...signs, ...more].join(" or "));
+const INFO = `${PROGRAM_INFO}{${PROCESS}}`;
+const QUEUES = `workqueue_adds_total{${PROCESS}}`;
+
+export const FAILED_SCRAPES: string = `up{${PROCESS}} == 0`;
+
+function signsWithin(window: string): string {
+  // A controller-runtime standby has no queues.
+  return [QUEUES, `${LEADER}{${PROCESS}}`].map((sign) => seenWithin(window, sign)).join(" or ");
+}
+
+/** Adds the `program_id` label, and in `name` the id without its namespace. */
+function withIds(identified: string): string {
   const ids = `label_join(${namedAfter(identified, "job", "workload", "program")}, "program_id", "/", "namespace", "name")`;
   return relabel(ids, ["program_id", "$1", "program_id", "/?(.+)"]);
 }
 
-/** Adds `program_id` to series with the labels of a process. */
+/** Identifies the selected processes that existed within `window`. */
+export function programIds(window: string): string {
+  return withIds(identify(seenWithin(window, INFO), signsWithin(window)));
+}
+
+/**
+ * Identifies the processes that get a row: those that we remember, and the targets that are down. Within a day, a process may be renamed, or
+ * another program's pod may get its address, so what is scraped now has the higher value.
+ */
+export const KNOWN_PROCESSES: string = withIds(
+  `topk by (${INSTANCE}) (1, ${[
+    withExportedName(`2 * ${INFO} or ${seenWithin(MEMORY, INFO)}`),
+    `0.5 * ${withWorkload(`${QUEUES} or ${FAILED_SCRAPES}`)}`,
+    `0 * ${withWorkload(signsWithin(MEMORY))}`,
+  ].join(" or ")}) ^ 0`,
+);
+
+/** Adds `program_id` to series with the labels of a process. It drops the sidecar's, which in an operator's pod would pass for a replica. */
 export function withProgramId(series: string, ids: string = programIds("5m")): string {
-  return `(${series}) * on (${INSTANCE}) group_left (program_id) ${ids}`;
+  return `((${series}) unless on (cluster, job, instance) ${SIDECAR}) * on (${INSTANCE}) group_left (program_id) ${ids}`;
 }
 
 /**

@@ -36,7 +36,7 @@ export function highest(candidates: string, ...labels: readonly string[]): strin
     copyLabel("reason", "key"),
     ["padding", REASON_FILLER, "reason", ".+"],
     ["part", "$1: ", "controller", "(.+)"],
-    ["part", "$1: ", "resource", "(.+)"],
+    ["part", "$1 cache: ", "resource", "(.+)"],
   );
   const explained = relabel(
     `label_join(${keyed}, "why", "|", "key", "part", "padding")`,

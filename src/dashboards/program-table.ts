@@ -11,21 +11,14 @@ import {
 } from "../alerting/index.ts";
 import { CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SCRAPE_JOB } from "./panels.ts";
 import { EXPLANATIONS, STATUS_WORDS, UP_WORDS } from "./problem-words.ts";
-import { MEMORY, programIds, ROW, seenWithin, withProgramId, withProgramName } from "./program-names.ts";
+import { KNOWN_PROCESSES, MEMORY, ROW, seenWithin, withProgramId, withProgramName } from "./program-names.ts";
 import { RANKS } from "./program-status.ts";
 import { CERTIFICATE_QUEUES, exceptForeign, exceptStandbys, meanOf, WITH_CONTROLLERS } from "./programs.ts";
 import { BACKLOG, SELECTED_QUEUE, WAIT } from "./queues.ts";
 import { SKIPS_OF_PROCESSES } from "./skips.ts";
 import { LOWER_BOUND, OWN_LAG } from "./stale-caches.ts";
 import { FROM_ALERTS } from "./status-from-alerts.ts";
-import {
-  AVAILABILITY,
-  FAILED_SCRAPES,
-  FAILING_SHARE,
-  FROM_METRICS,
-  RECENT_ERRORS,
-  RECENT_RECONCILES,
-} from "./status-from-metrics.ts";
+import { AVAILABILITY, FAILING_SHARE, FROM_METRICS, RECENT_ERRORS, RECENT_RECONCILES } from "./status-from-metrics.ts";
 import { FROM_SIDECAR, measuredCaches, ofTargets } from "./status-from-sidecar.ts";
 
 function remembered(selector: string): string {
@@ -45,7 +38,7 @@ const SELECTED = exceptForeign(
 const NEVER_SCRAPED = `(up{${CONTROLLER}, job=~".*(operator|controller).*"} == 0 or up{${CONTROLLER}} == 0 unless on (cluster) (${WITH_CONTROLLERS}))
   unless on (${JOB}) ${NEIGHBORS}`;
 
-const NAMED = `${withProgramName(programIds(MEMORY, FAILED_SCRAPES), NEIGHBORS)} and on (${INSTANCE}) (${SELECTED} or ${NEVER_SCRAPED})`;
+const NAMED = `${withProgramName(KNOWN_PROCESSES, NEIGHBORS)} and on (${INSTANCE}) (${SELECTED} or ${NEVER_SCRAPED})`;
 
 /** Names each scraped program that the filters select, and has the values for its link. A row without a name isn't shown. */
 const DIRECTORY = `group by (${ROW}, namespace, program, scope, job, pods) (${relabel(

@@ -6,7 +6,7 @@ import { MEMORY, programIds, ROW } from "./program-names.ts";
 import { API_SERVER, highest, RANKS, STALEWATCH } from "./program-status.ts";
 
 function alerts(...matchers: readonly string[]): string {
-  return `ALERTS{${[CLUSTER, ...matchers].join(", ")}}`;
+  return `ALERTS{${[CLUSTER, 'controller=~"$controller|"', ...matchers].join(", ")}}`;
 }
 
 const FIRING = 'alertstate="firing"';
@@ -30,9 +30,9 @@ const NAMED_ALERTS = relabel(
   ["name", "$1", "program_id", "(?:[^/]+/)?(.+)"],
   copyLabel("program", "name"),
   copyLabel("name", "program"),
-  // StalewatchTargetDown is in the row of Stalewatch, so its text must name the target.
-  copyLabel("target", "resource"),
-  ["resource", "", "alertname", "StalewatchCache.+"],
+  // StalewatchTargetDown is in the row of Stalewatch, so its text must name the target, which takes the place of a controller.
+  copyLabel("target", "controller"),
+  ["controller", "", "alertname", "StalewatchCache.+"],
   ["severity", "pending", "alertstate", "pending"],
   ["problem", "$1", "alertname", "Stalewatch(.+)"],
 );

@@ -12,7 +12,7 @@ import {
 } from "../alerting/index.ts";
 import { CONTROLLER, PROCESS } from "./panels.ts";
 import type { StatusSeverity } from "./problem-words.ts";
-import { MEMORY, programIds, seenWithin, withProgramId, withWorkload } from "./program-names.ts";
+import { FAILED_SCRAPES, KNOWN_PROCESSES, MEMORY, seenWithin, withProgramId, withWorkload } from "./program-names.ts";
 import { candidate, highest } from "./program-status.ts";
 import { BACKLOG, SELECTED_QUEUE } from "./queues.ts";
 
@@ -22,7 +22,6 @@ const LEASES = `${LEADER}{${PROCESS}}`;
 const START = `process_start_time_seconds{${PROCESS}}`;
 
 const STANDBYS: string = `max by (${INSTANCE}) (${LEASES}) == 0`;
-export const FAILED_SCRAPES: string = `up{${PROCESS}} == 0`;
 
 /** Has restarted twice in 20 minutes, last within 5, as for StalewatchControllerDown. */
 const CRASHING = `changes(${START}[20m]) > 1 and ${seenWithin("5m", START)} > time() - 300`;
@@ -63,7 +62,7 @@ const BY_STATE = STATES.map(([severity, problem, processes], index) => {
 }).join(" or ");
 
 /** Also has the `up` label, for the Up column. */
-export const AVAILABILITY: string = `${highest(relabel(withProgramId(BY_STATE, programIds(MEMORY, FAILED_SCRAPES)), ["up", "$1", "status", ".*:(.*)"]), "up")} % ${PRIORITY}`;
+export const AVAILABILITY: string = `${highest(relabel(withProgramId(BY_STATE, KNOWN_PROCESSES), ["up", "$1", "status", ".*:(.*)"]), "up")} % ${PRIORITY}`;
 
 const IN_CONTROLLER = `${INSTANCE}, controller`;
 const ERRORS = `max by (${IN_CONTROLLER}) (increase(${RECONCILES}{${CONTROLLER}, result="error"}[5m]))`;
@@ -80,11 +79,15 @@ const HUNG_SECONDS = 900;
 /** In a quiet controller, one or two errors would be a large share. */
 const FEW_ERRORS = 3;
 
-const LEAST_DEPTH = `sum without (priority) (min_over_time(workqueue_depth{${SELECTED_QUEUE}}[10m]))`;
+/** A queue must be 10 minutes old, or the first list of a new pod would count as a lasting backlog. */
+const LEAST_DEPTH = `(sum without (priority) (min_over_time(workqueue_depth{${SELECTED_QUEUE}}[10m])) and workqueue_adds_total{${SELECTED_QUEUE}} offset 10m)`;
 const FINISHED = `workqueue_work_duration_seconds_count{${SELECTED_QUEUE}}`;
 
 /** Some client-go queues never get a worker, so a queue must have finished something before. */
 const STOPPED = `${LEAST_DEPTH} > 0 and increase(${FINISHED}[10m]) == 0 and ${FINISHED} > 0`;
+
+/** A standby may fill its queue without draining it. If it doesn't export its lease, it shows by never finishing anything. */
+const BACKLOGS = `${LEAST_DEPTH} > ${BACKLOG} unless on (${INSTANCE}) ${STANDBYS} unless ${FINISHED} == 0`;
 
 /** A library up to 0.6.0 exports the state of a cache, but no reason. */
 function staleCaches(states: string): string {
@@ -108,12 +111,7 @@ const FAULTS = [
     "ReconcileErrors",
     `${RECENT_ERRORS} > ${FEW_ERRORS} > ${FAILING_SHARE} * ${RECENT_RECONCILES}`,
   ),
-  candidate(
-    "warning",
-    20,
-    "QueueNotDraining",
-    queueAsController(`${LEAST_DEPTH} > ${BACKLOG} unless on (${INSTANCE}) ${STANDBYS}`),
-  ),
+  candidate("warning", 20, "QueueNotDraining", queueAsController(BACKLOGS)),
 ].join(" or ");
 
 export const FROM_METRICS: string = highest(withProgramId(FAULTS));

@@ -1,13 +1,15 @@
 // What the sidecar says about its targets, the controllers that it watches, and the cluster.
 import { copyLabel, relabel, type Relabeling } from "../alerting/index.ts";
+import { WATCH_CACHE } from "../library/status/index.ts";
 import { CLUSTER, CONTROLLER } from "./panels.ts";
 import { withIdOfName } from "./program-names.ts";
 import { API_SERVER, candidate, highest, STALEWATCH } from "./program-status.ts";
 
-/** The sidecar calls its own caches those of the target `self`. */
+/** The sidecar calls its own caches those of the target `self`. The watch cache shares a row with the API server's alerts. */
 const TARGET_AS_PROGRAM: readonly Relabeling[] = [
   copyLabel("target", "program"),
   ["program", STALEWATCH, "target", "self"],
+  ["program", API_SERVER, "name", WATCH_CACHE.name],
 ];
 
 /** Gives the sidecar's series about its targets the `program_id` of their rows. */
@@ -32,14 +34,12 @@ const EXPIRED_LEASES = relabel(
   copyLabel("owner_name", "program"),
 );
 
+/** As in the alerts, the sidecar's own caches only count if they're stalled. It repairs a rewind itself, and may lack an optional permission. */
+const STALLED = `${measuredCaches("stalled|rewind|never_synced")} unless stalewatch_cache_state{${CLUSTER}, target="self", state!="stalled"}`;
+
 const MEASURED = [
   candidate("critical", 75, "LeaderMissing", `group by (cluster, program) (${EXPIRED_LEASES})`),
-  candidate(
-    "critical",
-    60,
-    "stalled",
-    relabel(measuredCaches("stalled|rewind|never_synced"), copyLabel("state", "reason")),
-  ),
+  candidate("critical", 60, "stalled", relabel(STALLED, copyLabel("state", "reason"))),
   candidate("critical", 55, "ControllerNotAnswering", findings("no-answer", "critical")),
   candidate("warning", 60, "lagging", measuredCaches("lagging")),
   candidate("warning", 56, "WriteLoop", findings("write-loop", "warning|critical")),

@@ -55,6 +55,11 @@ function program(state: string = "ok", name: string = "orders", target: Labels =
   ]);
 }
 
+/** A healthy program without a scrape target, and so without `up`. */
+function pushed(instance: string): Series[] {
+  return program("ok", "orders", { ...ORDERS, instance }).slice(1);
+}
+
 function staleBecause(state: string, reason: string): Series[] {
   return [
     ...program(state),
@@ -103,6 +108,14 @@ function plain(workload: string, target: Labels = {}, ...more: readonly Series[]
 /** Its scrapes fail from this minute on. */
 function dead(from: number, series: readonly Series[]): Series[] {
   return series.map((one) => ({ ...one, isLost: (minute) => minute >= from }));
+}
+
+function since(start: number, series: readonly Series[]): Series[] {
+  return series.map((one) => ({ ...one, isScraped: (minute) => minute >= start }));
+}
+
+function withoutLease(series: readonly Series[]): Series[] {
+  return series.filter(({ metric }) => metric !== "leader_election_master_status");
 }
 
 function standby(workload: string): Series[] {
@@ -225,6 +238,15 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
     expect(rowsOf(panelNamed("controllers", "With a problem"), series)).toHaveLength(2);
   });
 
+  it("doesn't take a standby without a lease metric for a backlog", () => {
+    const idle = on({ namespace: "prod", job: "pods", pod: "shop-6d8f7c9b5d-b9w7z", instance: "standby" }, [
+      steady("workqueue_adds_total", QUEUE, 0),
+      steady("workqueue_depth", QUEUE, 300),
+      steady("workqueue_work_duration_seconds_count", QUEUE, 0),
+    ]);
+    expect(statuses([...withoutLease(plain("shop")), ...idle])).toEqual([`pods | ${OK}`]);
+  });
+
   describe("over time", () => {
     const successor = (workload: string): Series[] =>
       plain(workload, { pod: `${workload}-5c7b9d8f6c-m8n2p`, instance: "new" });
@@ -247,6 +269,24 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
         NOW,
         ["orders | Down (red)"],
       ],
+      [
+        "a new pod with its first list in its queue",
+        since(19, plain("shop", {}, steady("workqueue_depth", QUEUE, 900))),
+        NOW,
+        [`pods | ${OK}`],
+      ],
+      [
+        "a new pod in a slow reconcile",
+        since(
+          18,
+          plain("shop", {}, steady("workqueue_depth", QUEUE, 3), {
+            ...steady("workqueue_work_duration_seconds_count", QUEUE, 0),
+            samples: "_x18 1x2",
+          }),
+        ),
+        NOW,
+        [`pods | ${OK}`],
+      ],
       ["a standby", [...plain("shop"), ...standby("shop")], NOW, [`pods | ${OK}`]],
       ["a failover", [...until(18, plain("shop")), ...standby("shop")], NOW, ["pods | Interrupted (yellow)"]],
       [
@@ -260,6 +300,18 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
     ])("shows %s", (_, series, minute, expected) => {
       expect(statuses(series, { minute })).toEqual(expected);
     });
+  });
+
+  // promtool breaks a tie by the order in which series first appear, so the test tries both orders.
+  it.each([true, false])("tells a pod from an earlier one with its address", (appearsFirst) => {
+    const isCurrent = (minute: number): boolean => minute > 5 || (appearsFirst && minute === 0);
+    const current = [...plain("helm", { instance: "b" }, errors(20)), ...plain("source", { instance: "a" })];
+    const earlier = plain("source", { instance: "b" });
+    const series = [
+      ...current.map((one) => ({ ...one, isScraped: isCurrent })),
+      ...earlier.map((one) => ({ ...one, isScraped: (minute: number) => minute > 0 && minute < 5 })),
+    ];
+    expect(statuses(series)).toEqual(["helm | Failing (orange)", `source | ${OK}`]);
   });
 
   it("shows a target that has never responded if it sounds like a controller, or if no controller is visible", () => {
@@ -282,7 +334,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
         {
           Program: "orders",
           Status: "Cache stalled",
-          [WHY]: `jobs: ${adviceFor("forbidden")}`,
+          [WHY]: `jobs cache: ${adviceFor("forbidden")}`,
           Cache: "stalled",
           Lag: 600,
           Skips: 6,
@@ -292,7 +344,17 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
 
     it("shows a stale cache without a reason, or with one from a later release", () => {
       expect(statuses(program("lagging"))).toEqual(["orders | Cache lagging (orange)"]);
-      expect(rowsOf(TABLE, staleBecause("stalled", "novel"))).toMatchObject([{ [WHY]: "jobs: novel" }]);
+      expect(rowsOf(TABLE, staleBecause("stalled", "novel"))).toMatchObject([{ [WHY]: "jobs cache: novel" }]);
+    });
+
+    it.each(["former", "previous"])("shows a process that was called %s under its new name", (name) => {
+      const former = until(10, on(ORDERS, [steady("stalewatch_program_info", { program: name }, 1)]));
+      expect(statuses([...former, ...program("stalled")])).toEqual(["orders | Cache stalled (red)"]);
+    });
+
+    it("follows a program that pushes its metrics from one instance to the next", () => {
+      expect(statuses([...until(10, pushed("a")), ...since(11, pushed("b"))], { rules })).toEqual([`orders | ${OK}`]);
+      expect(statuses(until(5, pushed("a")), { rules })).toEqual(["orders | Unavailable (red)"]);
     });
 
     it("no longer calls a cache stalled while its alert outlasts the problem", () => {
@@ -317,6 +379,40 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       expect(statuses([...program(), ...stalledTarget("kcm")], view)).toEqual([
         "kcm | Cache stalled (red)",
         `orders | ${OK}`,
+      ]);
+    });
+
+    it("doesn't take the sidecar in an operator's pod for a replica of that operator", () => {
+      const inPod = on({ namespace: "prod", pod: "shop-6d8f7c9b5d-x2k4q" }, [
+        ...sidecar(steady("up", {}, 1), steady("workqueue_adds_total", { name: "jobs" }, 1)),
+      ]);
+      const operator = withoutLease(plain("shop"));
+      expect(statuses([...operator, ...inPod])).toEqual([`pods | ${OK}`]);
+      expect(statuses([...dead(10, operator), ...inPod])).toEqual(["pods | Down (red)"]);
+      expect(statuses([...until(10, plain("shop")), ...standby("shop"), ...inPod])).toEqual(["pods | No leader (red)"]);
+    });
+
+    it.each([
+      ["never_synced", []],
+      ["rewind", []],
+      ["stalled", ["Stalewatch | Cache stalled (red)"]],
+    ])("agrees with the alerts about its own cache in the state %s", (state, expected) => {
+      const own = sidecar(steady("stalewatch_cache_state", { ...CACHE, target: "self", state }, 1));
+      expect(statuses(own, { rules })).toEqual(expected);
+    });
+
+    it("has one row for an API server whose watch cache lags", () => {
+      const labels = { ...CACHE, target: "apiserver", name: "watch-cache", state: "lagging" };
+      const lagging = sidecar(steady("stalewatch_cache_state", labels, 1));
+      expect(statuses(lagging, { rules })).toEqual(["API server | Serves old data (red)"]);
+    });
+
+    it("doesn't say that a cache has recovered while its lag is critical", () => {
+      const series = stalledTarget("kcm").map((one) => {
+        return one.labels["state"] ? { ...one, labels: { ...one.labels, state: "lagging" } } : one;
+      });
+      expect(rowsOf(TABLE, series, { rules })).toMatchObject([
+        { [WHY]: expect.stringContaining("is stale"), Cache: "lagging", Lag: 600 },
       ]);
     });
 
@@ -395,6 +491,10 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
         program("ok", "billing", { ...ORDERS, instance: "b" }).slice(2, 4),
       );
       expect(statuses([...program(), ...other], { controller: "order" })).toEqual([`orders | ${OK}`]);
+      const billing = { namespace: "prod", program: "billing", program_id: "prod/billing", controller: "invoice" };
+      const name = steady("stalewatch_program_info", { ...ORDERS, instance: "b", program: "billing" }, 1);
+      const alerting = [...program(), ...other, name, alert("StalewatchWorkerHung", billing)];
+      expect(statuses(alerting, { controller: "order" })).toEqual([`orders | ${OK}`]);
     });
   });
 });

@@ -128,7 +128,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     expect(rowsFrom(table, results)).toMatchObject([
       { Program: "API server", Status: "Serves old data" },
       { Program: "source-controller", Status: "Down", Up: "no" },
-      { Program: "orders", Status: "Cache stalled", [why]: `orders: ${adviceFor("forbidden")}`, Lag: 1_800 },
+      { Program: "orders", Status: "Cache stalled", [why]: `orders cache: ${adviceFor("forbidden")}`, Lag: 1_800 },
       { Program: "backup-metrics", Status: "Failing", [why]: expect.stringMatching(/^sync: /) },
       { Program: "helm-controller", Namespace: "flux-system", Status: "OK", Cache: "ok", pods: "helm-controller-.*" },
     ]);

@@ -101,7 +101,7 @@ const SETUPS: readonly Setup[] = [
     programs: [PLAIN, { ...LIBRARY, fault: "stalled" }],
     hasRules: false,
     problems: 1,
-    firstRow: /^orders shop Cache stalled orders: /,
+    firstRow: /^orders shop Cache stalled orders cache: /,
   },
 ];
 

@@ -105,7 +105,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
     requeues_total: [value("quiet", undefined, [ONE_PER_SECOND[0], 120], BEATS)],
     "Programs, worst first": [
-      value("frozen", /^reports Cache \w+ jobs: .*Lag$/, [120, 230], FREEZE),
+      value("frozen", /^reports Cache \w+ jobs cache: .*Lag$/, [120, 230], FREEZE),
       value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],

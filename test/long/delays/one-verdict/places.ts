@@ -90,7 +90,7 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| Cache ${STALE} \| ${resource}: `],
+    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| Cache ${STALE} \| ${resource} cache: `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

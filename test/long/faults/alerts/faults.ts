@@ -97,7 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager .*Cache lagging \| pods: /,
+  shows: /kube-controller-manager( \| \S+)? \| Cache lagging \| pods cache: /,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager .*Cache \w+ \| pods: /,
+  shows: /kube-controller-manager( \| \S+)? \| Cache \w+ \| pods cache: /,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };

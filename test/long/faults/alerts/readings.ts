@@ -111,7 +111,7 @@ const HEALTHY: Patterns = {
   "Failed runs of frequent work": "ROWS",
   "All stale caches": "",
   // A resync may be in the queue.
-  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?(WORD( | WORD)? | OK.*\n)+",
+  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?((WORD|API server)( | WORD)? | OK.*\n)+",
   Programs: "COUNT\n",
   // The faults check the rows that it counts.
   "With a problem": "COUNT( in red)?\n",
@@ -136,7 +136,7 @@ const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
+    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
     "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
@@ -189,7 +189,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   "short sync period": {
     // Resyncs supersede the requeues.
     "Requeue lateness": "ROWS",
-    [PROGRAMS]: "shop-operator | Queue backlog | orders: .*\n(WORD( | WORD)? | OK.*\n)*",
+    [PROGRAMS]: "shop-operator | Queue backlog | orders: .*\n((WORD|API server)( | WORD)? | OK.*\n)*",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
   "failed nightly run": {
