@@ -1,3 +1,10 @@
+// Keeps a run in an existing cluster away from everybody else's objects.
+//
+// Suppose that an operator lists Databases in all namespaces, and creates a ClusterRole for each. We narrow the list to
+// the run's namespace, so that it never reconciles a real Database. It may create the ClusterRole, and change that one
+// later, but it gets a 403 for any that already existed.
+//
+// Each run has its own Confinement, which also records what existing-cluster.ts must clean up afterward.
 import { type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../../library/base/index.ts";
 import { readBody } from "../../library/kube/index.ts";
 import {
@@ -18,15 +25,15 @@ import {
 } from "../trial/index.ts";
 import { refusal } from "./proxy.ts";
 
-/** The API groups that a run may not write, because even a new object of them affects the requests of everyone else. */
+/** A run may never write to these API groups, because even a new object in them affects everyone else's requests. */
 const ACTS_ON_OTHERS: ReadonlySet<string> = new Set([
   "admissionregistration.k8s.io",
   "apiregistration.k8s.io",
   "flowcontrol.apiserver.k8s.io",
 ]);
-/** The subresources for which even a GET runs something, or passes on a request. */
+/** With these subresources, even a GET runs a command or forwards traffic. */
 const CONNECTS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "portforward", "proxy"]);
-/** The API server itself gives up after a minute. */
+/** The timeout for a write. It's a little longer than the API server's own, which is one minute. */
 const WRITE_MS = 70_000;
 
 /** A cluster-scoped object that a run has created. */
@@ -36,11 +43,11 @@ export interface CreatedObject {
   readonly uid: string;
 }
 
-/** Confines a run in an existing cluster to its namespace and its own cluster-scoped objects, and records what the cleanup must remove. */
+/** The transport through which a run reaches an existing cluster. */
 export class Confinement implements Transport {
   /** The cluster-scoped objects that the run has created, by `TYPE/NAME`. */
   readonly created: Map<string, CreatedObject> = new Map();
-  /** The cluster-scoped types of which a write got no response, so that `created` may lack an object. */
+  /** The cluster-scoped types for which a write got no response, so `created` may be missing an object. */
   readonly uncertain: Set<string> = new Set();
   /** The types that were written in the namespace. */
   readonly written: Map<string, ApiType> = new Map();
@@ -62,7 +69,7 @@ export class Confinement implements Transport {
     const path = parsePath(request.path);
     if (request.method === "GET") return await this.#read(request, path);
     if (!path || this.#isClosed) return this.#refuse(request, path);
-    // Without its response, an object would not be known as created.
+    // Don't let the caller abort a write. Without the response, we wouldn't know that there's an object to clean up.
     const { signal: _, ...uninterrupted } = request;
     const writing = this.#write({ ...uninterrupted, idleTimeoutMs: WRITE_MS }, path);
     this.#writes.add(writing);
@@ -75,7 +82,9 @@ export class Confinement implements Transport {
     await Promise.allSettled(this.#writes);
   }
 
-  /** A list or a watch of all namespaces gets only that of the run, so that the program does not reconcile the objects of others. */
+  /**
+   * Narrows cluster-wide lists and watches to the run's namespace, and rejects Secret reads and connections outside it.
+   */
   async #read(request: ExchangeRequest, path: ApiPath | undefined): Promise<ExchangeResponse> {
     const { transport } = this.#api;
     if (!path)
@@ -107,7 +116,7 @@ export class Confinement implements Transport {
   }
 
   async #writeAndNote(request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
-    // Every format, also protobuf, has the name of a finalizer as plain text.
+    // We can search the raw body, because even protobuf has a finalizer's name as plain text.
     const sent = Buffer.from(request.body ?? "");
     const earlier = await this.#finalizersBefore(request, path);
     const response = await this.#api.transport.exchange(inJson(request));
@@ -117,7 +126,8 @@ export class Confinement implements Transport {
       const { name, uid, finalizers = [] } = object.metadata;
       if (response.status === 201 && path.namespace === undefined && path.subresource === undefined)
         this.created.set(`${typeName(path)}/${name}`, { type: path, name, uid });
-      // An update repeats the finalizers of others, and its response may have one that a webhook has added.
+      // Only count finalizers that this request added. An update repeats other controllers' finalizers, and the
+      // response may have one that a webhook added.
       const added = finalizers.filter((finalizer) => sent.includes(finalizer) && !earlier.includes(finalizer));
       for (const finalizer of added) getOrCreate(this.finalizers, uid, () => new Set()).add(finalizer);
     }
@@ -133,7 +143,7 @@ export class Confinement implements Transport {
   async #mayWrite({ method }: ExchangeRequest, path: ApiPath): Promise<boolean> {
     if (ACTS_ON_OTHERS.has(path.group)) return false;
     if (path.name === undefined) return method === "POST";
-    // Server-side apply creates with a patch.
+    // Allow writes to a name that doesn't exist yet, because server-side apply creates objects with a PATCH.
     const { status, body } = await this.#api.send("GET", pathOf(path, undefined, path.name));
     if (status === 404) return true;
     return (

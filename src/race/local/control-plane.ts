@@ -1,3 +1,8 @@
+// Runs a real etcd and kube-apiserver on loopback for a trial, as envtest does.
+//
+// A trial has many runs, and each needs a clean cluster. Instead of restarting the servers every time, we take a
+// snapshot of etcd once the CRDs are installed, and restore it before each later run. If that fails, or the API server
+// has exited, we start new servers. They're stopped when the ControlPlane is disposed.
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { accessSync, constants } from "node:fs";
@@ -23,20 +28,24 @@ import { Scratch } from "./scratch.ts";
 import { apiServerArguments, etcdArguments } from "./server-arguments.ts";
 import { Subprocess } from "./subprocess.ts";
 
+/** How long the API server may take to become ready. */
 const READY_MS = 240_000;
 const POLL_MS = 100;
-/** Another process may take a port between its choice and its use. */
+/** Another process may take a port between our choosing it and the server binding it, so we retry. */
 const START_ATTEMPTS = 3;
 const PORT_TAKEN = "address already in use";
 
-/** No controller runs that would create ServiceAccounts, or remove the finalizer of a volume claim or the taint of a new node. */
+/**
+ * These plugins depend on controllers that we don't run, to create ServiceAccounts, remove a volume claim's finalizer,
+ * and remove a new node's taint.
+ */
 const WITHOUT_CONTROLLERS =
   "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection,TaintNodesByCondition";
 
-/** Each read then comes from etcd, so no cache can show what an earlier run has left. */
+/** Serves every read from etcd, because the watch cache could still hold an earlier run's objects after a reset. */
 const WITHOUT_CACHES = "--watch-cache=false";
 
-/** Runs etcd and kube-apiserver on loopback, as envtest does. Between runs, resets etcd to the state that the first run has found. */
+/** The servers that all runs of a trial share. */
 export class ControlPlane implements AsyncDisposable {
   readonly #settings: ServerSettings;
   readonly #parts: DisposalStack = new DisposalStack();
@@ -56,7 +65,7 @@ export class ControlPlane implements AsyncDisposable {
     }
   }
 
-  /** Returns the cluster of the next run, with the CRDs `types`. Starts new servers unless the reset has provably undone the last run. */
+  /** Returns a clean cluster with the CRDs in `types`. Reuses the servers only if the reset succeeded. */
   async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
     let servers = (await this.#servers?.reset().catch(() => false)) ? this.#servers : undefined;
     for (let attempt = 1; !servers; attempt++) {
@@ -107,7 +116,7 @@ async function startServers(
     tokenIssuer: "https://kubernetes.default.svc",
   };
   const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;
-  // It starts sooner if it collects less garbage.
+  // A high GOGC makes the servers start faster.
   const start = (name: keyof Binaries, args: readonly string[]): Subprocess =>
     parts.use(new Subprocess([binaries[name], ...args], { GOGC: "400", HTTPS_PROXY: proxyUrl }, token));
   const servers = {

@@ -1,13 +1,18 @@
-// Resets the local API server between runs by restoring its keys directly in etcd, where no finalizer, webhook or owner can keep an object.
+// Resets the local API server between runs, by restoring its keys directly in etcd.
+//
+// Deleting through the API wouldn't work: a sample's finalizer would stay forever once its operator has stopped, and a
+// webhook could reject the delete. The API server's own controllers may write while we restore, so we repeat until
+// nothing differs.
 import { type Json, recordsIn, sleep, systemClock } from "../../library/base/index.ts";
 import { jsonIn } from "../trial/index.ts";
 
 /** The keys and values of the API server, in base64. */
 export type EtcdSnapshot = ReadonlyMap<unknown, unknown>;
 
-/** The API server finishes its requests in this time, and its own controllers see what has changed. */
+/** The pause before each snapshot, in which the API server finishes its requests and its controllers react. */
 const QUIET_MS = 200;
 const REQUEST_MS = 30_000;
+/** If etcd still differs after this many rounds, we give up, and the caller starts new servers. */
 const ROUNDS = 5;
 
 export async function takeSnapshot(url: string): Promise<EtcdSnapshot> {

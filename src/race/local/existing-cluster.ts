@@ -1,3 +1,9 @@
+// Runs a trial in a cluster that other people use, and cleans up after each run.
+//
+// Suppose that the operator adds a finalizer to a sample, and creates a ClusterRole. By the time we clean up, it has
+// stopped, so the namespace would hang in Terminating. We therefore remove the finalizers that the run added, and no
+// others, and delete the namespace and the ClusterRole. confinement.ts records what those are. Whatever we can't remove
+// is reported to the user instead of failing the trial.
 import { randomBytes } from "node:crypto";
 import {
   type Json,
@@ -16,15 +22,19 @@ import { installTypes } from "./custom-types.ts";
 
 const NAMESPACES: ApiType = { group: "", version: "v1", resource: "namespaces" };
 const NAMESPACE_PREFIX = "stalewatch-race-";
-/** The finalizers that the cleanup leaves to Kubernetes, even if a sample has written them: they protect volumes and load balancers. */
+/**
+ * Kubernetes's own finalizers, which we never remove, even if a sample added them. They protect volumes and load
+ * balancers.
+ */
 const FINALIZERS_OF_KUBERNETES = /^(?:[\w.-]+\.)?kubernetes\.io\/|^customresourcecleanup\./;
+/** How long we wait for deleted objects to disappear, before we report them as left behind. */
 const REMOVAL_MS = 30_000;
 const POLL_MS = 250;
 
-/** Gives each run a namespace in a cluster that has other users, and removes what the run has created. */
+/** Gives each run a namespace of its own. */
 export class ExistingCluster implements AsyncDisposable {
   readonly #cluster: Cluster;
-  /** Without a signal, because it cleans up after an interruption too. */
+  /** Has no abort signal, because it must still clean up after an interruption. */
   readonly #api: Api;
   readonly #note: (message: string) => void;
   readonly #noted: Set<string> = new Set();
@@ -39,7 +49,7 @@ export class ExistingCluster implements AsyncDisposable {
   static async open(context: string, note: (message: string) => void): Promise<ExistingCluster> {
     const cluster = await loadCluster({ context, env: { log: noopLog } });
     if (cluster.contextName === context) return new ExistingCluster(cluster, note);
-    // In a pod without a kubeconfig, that is the cluster of the pod.
+    // In a pod without a kubeconfig, `loadCluster` falls back to the pod's own cluster, which the user didn't ask for.
     await cluster.close();
     const message = `no kubeconfig has the context "${oneLine(context)}"`;
     throw new StalewatchError("RACE_CLUSTER", message, "set KUBECONFIG to a file that has it");
@@ -95,7 +105,7 @@ export class ExistingCluster implements AsyncDisposable {
       );
     for (const type of confinement.written.values())
       await this.#attempt(typeName(type), () => this.#release(type, namespace.name, confinement));
-    // Objects go before their types.
+    // Delete in reverse order, so that objects go before their CRDs.
     const created = [...confinement.created.values()].toReversed();
     for (const object of [namespace, ...created])
       await this.#attempt(typeAndName(object), () => this.#delete(object, confinement));
@@ -109,7 +119,10 @@ export class ExistingCluster implements AsyncDisposable {
       await this.#removeOwnFinalizers(type, object, confinement);
   }
 
-  /** Removes only the finalizers that the run has added. Another controller needs its own to clean up, as for a load balancer. */
+  /**
+   * Removes only the finalizers that the run added. Other controllers need theirs, for example to delete a load
+   * balancer.
+   */
   async #removeOwnFinalizers(type: ApiType, object: WholeObject, confinement: Confinement): Promise<void> {
     const { namespace, name, uid, resourceVersion, finalizers: all = [] } = object.metadata;
     const own = confinement.finalizers.get(uid);

@@ -2,22 +2,28 @@ import { withoutEscapes } from "../../library/base/index.ts";
 import { masked } from "../../formats/mask/index.ts";
 import type { OutputLine } from "../trial/index.ts";
 
-/** How much output is kept. Up to this length, masking keeps the lines of a text. */
+/** How much output we keep. Up to this length, masking preserves line breaks, so that each line keeps its timestamp. */
 const KEPT_CHARACTERS = 1_500_000;
+/** How much of the end we search for the lines that an error shows. It's also the longest line that we keep. */
 const TAIL_CHARACTERS = 64 * 1_024;
 const TAIL_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
 
-/** Keeps the end of what a process prints in memory, and returns it with credentials masked. */
+/**
+ * Keeps the end of a process's output in memory, and returns it with credentials masked.
+ *
+ * An operator with debug logging can print without limit, so we drop the oldest lines. Masking happens on reading, not
+ * on arrival, because we may only learn that a value is a Secret after the program has printed it.
+ */
 export class ProcessOutput {
   /** Gets each whole line as it arrives, also an empty one. It is not masked. */
   onLine: ((line: string) => void) | undefined;
   readonly #secret: string;
   readonly #mask: (text: string) => string;
   readonly #lines: OutputLine[] = [];
-  /** The last line of each stream, until its end arrives. */
+  /** Each stream's last line, until its line break arrives. */
   readonly #unfinished: Map<unknown, OutputLine> = new Map();
-  /** The lines before this index are dropped, but not yet removed. */
+  /** Lines before this index have been dropped, but are still in the array. */
   #firstKept = 0;
   #length = 0;
   #dropped = 0;
@@ -48,7 +54,7 @@ export class ProcessOutput {
   /** Returns the few lines that an error shows. */
   tail(): readonly string[] {
     const lines = this.#maskedEnd(TAIL_CHARACTERS).map(({ text }) => text.slice(0, MAX_LINE_LENGTH));
-    // A stack trace of Go pushes its first line far up.
+    // After a Go panic, show its start, which the stack trace would otherwise push out of view.
     const panic = lines.findLastIndex((line) => /^(?:panic|fatal error): /.test(line));
     return panic >= 0 ? lines.slice(panic, panic + TAIL_LINES) : lines.slice(-TAIL_LINES);
   }
@@ -59,13 +65,13 @@ export class ProcessOutput {
       this.#firstKept += 1;
       this.#dropped += 1;
     }
-    // Removing the start of a long array moves all of it, so many lines go at once.
+    // Splicing moves the whole array, so wait until we can remove half of it at once.
     if (this.#firstKept < this.#lines.length / 2) return;
     this.#lines.splice(0, this.#firstKept);
     this.#firstKept = 0;
   }
 
-  /** Masks the lines together, because a private key has several. */
+  /** Masks the lines as one text, because a private key spans several. */
   #maskedEnd(characters: number): readonly OutputLine[] {
     const all = [...this.#lines.slice(this.#firstKept), ...this.#unfinished.values()];
     let length = 0;

@@ -17,7 +17,7 @@ export interface ProxyOptions {
 }
 
 const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
-/** The headers that are passed on: none for credentials, impersonation or the connection. */
+/** The only headers that we forward. Credentials, impersonation and connection headers are left out on purpose. */
 const REQUEST_HEADERS: readonly string[] = ["accept", "accept-encoding", "content-type", "if-none-match", "user-agent"];
 const RESPONSE_HEADERS: readonly string[] = [
   "content-encoding",
@@ -28,7 +28,12 @@ const RESPONSE_HEADERS: readonly string[] = [
   "warning",
 ];
 
-/** The API server that the program sees: HTTPS on loopback, which forwards authorized requests to `upstream`, except upgrades like exec. */
+/**
+ * The API server as the program sees it: an HTTPS server on loopback that forwards authorized requests to `upstream`.
+ *
+ * The program's kubeconfig points here, so every request passes through the run's recorder, whatever language the
+ * program is written in. Upgrades, as for exec, aren't forwarded.
+ */
 export class ApiProxy implements AsyncDisposable {
   readonly #server: Server;
 
@@ -37,7 +42,7 @@ export class ApiProxy implements AsyncDisposable {
   }
 
   static async start(options: ProxyOptions): Promise<ApiProxy> {
-    // A client cannot repeat a write that it has sent while the server closed an idle connection.
+    // Never close idle connections, because a client can't safely retry a write that it sent just as we closed one.
     const server = createServer({ ...options.identity, keepAliveTimeout: 0 }, (incoming, outgoing) => {
       pass(incoming, outgoing, options).catch(() => outgoing.destroy());
     });
@@ -64,7 +69,7 @@ async function pass(incoming: IncomingMessage, outgoing: ServerResponse, options
   const gone = new AbortController();
   outgoing.once("close", () => gone.abort());
   const { status, headers, body } = await respond(incoming, gone.signal, options);
-  // A client of a quiet watch waits for the headers.
+  // Flush the headers, or the client of a quiet watch would wait for them until the first event.
   outgoing.writeHead(status, pickHeaders(headers, RESPONSE_HEADERS)).flushHeaders();
   await pipeline(body, outgoing);
 }
@@ -74,7 +79,8 @@ async function respond(incoming: IncomingMessage, gone: AbortSignal, options: Pr
   const path = incoming.url ?? "/";
   const isForWatch = /[?&]watch=/.test(path);
   if (!options.isAuthorized(incoming.headers.authorization)) return refusal(401, "Unauthorized", "Unauthorized");
-  // A watch that ends at once makes fabric8 repeat it without a WebSocket. After a 4xx it gives up, and a 503 costs it 20 s.
+  // fabric8 first tries to watch over a WebSocket. If that watch ends at once, it retries with plain HTTP. After a 4xx
+  // it would give up, and a 503 would cost it 20 s.
   if (incoming.headers.upgrade && isForWatch)
     return { status: 200, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.alloc(0)) };
   if (!method || incoming.headers.upgrade) {
@@ -89,7 +95,7 @@ async function respond(incoming: IncomingMessage, gone: AbortSignal, options: Pr
     headers: pickHeaders(incoming.headers, REQUEST_HEADERS),
     ...(body.length > 0 && { body }),
     pool: isForWatch ? "watches" : "requests",
-    // The API server may accept a write whose client has left, and the run must know of it.
+    // Only cancel reads when the client leaves. A write may still be accepted, and the run has to record it.
     ...(method === "GET" && { signal: gone }),
   });
 }

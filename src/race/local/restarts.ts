@@ -2,15 +2,22 @@ import { type Clock, type ExchangeRequest, sleep, type Transport } from "../../l
 import { Api, isSuccess, type OutputLine, parsePath, pathOf, type StartedProgram, typeName } from "../trial/index.ts";
 import type { Subprocess } from "./subprocess.ts";
 
+/** How many times we restart the program in one run. */
 const MAX_RESTARTS = 3;
-/** Until then, another start costs so little that it needs no reason. */
+/** Within this time of the first start, a restart is so cheap that we try one after any exit. */
 const EARLY_MS = 5_000;
-/** Lets the files of the pod follow what the program has written last. */
+/** The pause before a restart, which lets the pod's mounted files catch up with the program's last writes. */
 const PAUSE_MS = 200;
 
 type Process = Pick<Subprocess, "ended" | "log" | "output" | typeof Symbol.asyncDispose>;
 
-/** Starts a program again that exits before the samples, as the kubelet would. Some exit to load their certificate. */
+/**
+ * Restarts a program that exits during startup, as the kubelet would.
+ *
+ * Some operators write their webhook certificate to a Secret, and then exit in order to load it. We restart if that may
+ * help: the exit was early or clean, or the process wrote something new. Once the samples are about to be applied,
+ * `stopRestarts` is called, and any exit ends the run.
+ */
 export class RestartingProgram implements StartedProgram {
   end: StartedProgram["end"];
   /** The program must send its requests through this. */
@@ -18,7 +25,9 @@ export class RestartingProgram implements StartedProgram {
   readonly #upstream: Transport;
   readonly #clock: Clock;
   readonly #processes: Process[] = [];
-  /** The methods and paths of the accepted writes. A program that only repeats them gets no further. */
+  /**
+   * The methods and paths of all accepted writes in this run. A process that only repeats them is making no progress.
+   */
   readonly #writes: Set<string> = new Set();
   readonly #leases: Set<string> = new Set();
   #mayRestart = true;
@@ -82,7 +91,7 @@ export class RestartingProgram implements StartedProgram {
     return response;
   }
 
-  /** Otherwise the next process would wait in each run until the Lease of the last one expires. */
+  /** Deletes the Leases that the last process wrote, because the next one would otherwise wait for them to expire. */
   async #releaseLeases(): Promise<void> {
     const api = new Api(this.#upstream, this.#clock);
     await Promise.allSettled(Array.from(this.#leases, (path) => api.send("DELETE", path)));

@@ -1,4 +1,7 @@
-// Collects the values of each Secret that is sent to the cluster of a run, or read from it.
+// Collects the values of every Secret that's written to or read from a run's cluster, so that we can mask them.
+//
+// Suppose that an operator generates a password, stores it in a Secret, and logs it by accident. We see the value on
+// its way to and from the API server, and secret-values.ts hides it in the log that the report quotes.
 import { type Json, parseJson, recordsIn, type Transport } from "../../library/base/index.ts";
 import {
   EventReader,
@@ -30,7 +33,7 @@ export function keepingSecrets(setup: TrialSetup, secrets: SecretValues): TrialS
   };
 }
 
-/** It also reads requests, because a refusal may quote what was not stored. */
+/** Also reads request bodies, because a rejection may quote a value that was never stored. */
 function collectingSecrets(upstream: Transport, secrets: SecretValues): Transport {
   return {
     async exchange(request) {
@@ -73,13 +76,13 @@ export function addSecretValues(secret: Json, secrets: SecretValues): void {
   for (const value of textsAt(secret, "stringData")) secrets.add(Buffer.from(value));
   for (const value of textsAt(secret, "data")) {
     const decoded = Buffer.from(value, "base64");
-    // An author may have forgotten to encode it.
+    // The author may have forgotten to base64-encode the value.
     const isEncoded = decoded.toString("base64") === value.replaceAll(/\s/g, "");
     secrets.add(isEncoded ? decoded : Buffer.from(value));
   }
 }
 
-/** A number counts too: the API server refuses it, and quotes it. */
+/** Includes values that aren't strings, because the API server quotes those when it rejects them. */
 function textsAt(secret: Json, field: string): readonly string[] {
   return Object.values(fieldsAt(secret, field)).flatMap((value) => {
     if (value === null) return [];

@@ -1,22 +1,35 @@
-// Hides the values of the Secrets that a trial has seen, in any text that leaves it.
+// Hides the values of the Secrets that a trial has seen, in any text that it prints or saves.
+//
+// A random password is hidden wherever it appears, even URL-encoded or in JSON. But Secrets also hold values such as
+// `postgres`, and hiding that everywhere would make `statefulsets/postgres` unreadable. So an ordinary word is only
+// hidden where it appears as a value, as in `user=postgres`. Values and names are kept for as long as the instance
+// lives, even if their Secret is deleted.
 import { MASK, masked } from "../../formats/mask/index.ts";
 import { getOrCreate } from "../../library/base/index.ts";
 
-/** A shorter value is in every text. Values are found by a prefix of this length. */
+/** Shorter values would match almost any text. This is also the length of the prefix by which values are indexed. */
 const MIN_LENGTH = 4;
 const SETTING = /^(?:true|false|null|none)$/i;
 /** A value that a text may have by chance, such as `5432` or `postgres`. */
 const ORDINARY = /^(?:.{1,7}|[A-Za-z][a-z]{0,11}:?|[A-Z]{1,12})$/;
-/** What comes before a value: a name with `=` or `:`, a quote, or a flag. After `(extra:`, a report lists objects. */
+/**
+ * Matches what precedes a value: `=`, `:`, a quote or a flag. `(extra:` is exempt, because our report lists objects
+ * after it.
+ */
 const BEFORE_VALUE = /(?:(?<!\(extra)[=:] ?|["'`]|(?:^|\s)--?\w[\w-]* )$/;
+/** How far back we look for `BEFORE_VALUE`. */
 const MAX_FLAG_LENGTH = 64;
-/** What shows that a word is only the start of a longer one, or the name of a field. */
+/** Matches what follows a word that's only the start of a longer one, or a field's name. */
 const AFTER_NAME = /^(?:[./-]?\w|\\*["']?[=:])/;
-/** A password in a file of settings or in a URL, which a program may print alone. */
+/** A part of a config file or URL that may be a password, which a program might print on its own. */
 const PART = /[^\s"'=:,;@&?<>()[\]{}]{8,}/g;
+/** The longest name that a Kubernetes object can have. */
 const MAX_NAME_LENGTH = 253;
 const NAME_CHARACTER = /[\w.:-]/;
-/** A program may name an object after a token, and log the token too. */
+/**
+ * Looks like a token. We hide such a value even if an object is named after it, because the program may log the token
+ * too.
+ */
 const RANDOM = /\d[a-z]+\d/;
 
 type Place = readonly [start: number, end: number];
@@ -42,14 +55,17 @@ export class SecretValues {
     }
   }
 
-  /** Adds the names of an object and its type. A Secret often has a part of one, such as the name of a database or a domain. */
+  /**
+   * Records an object's name, namespace and type, so that they stay readable. Secrets often contain part of one, such
+   * as a database name.
+   */
   addNames(type: string, { name, namespace = "" }: { readonly name: string; readonly namespace?: string }): void {
     for (const word of [type, namespace, name]) this.#names.add(word);
   }
 
   /**
-   * Hides the values, and what is plainly a credential. Keeps the lines of the text.
-   * An ordinary word or the name of an object is hidden only where it stands as a value, as in `user=admin`. A part of a name stays.
+   * Hides the known values, and anything else that's clearly a credential, without changing the line breaks. An
+   * ordinary word or an object's name is only hidden where it appears as a value, and part of a name never is.
    */
   mask(text: string): string {
     let result = "";
@@ -102,7 +118,10 @@ function standsAsValue(text: string, [start, end]: Place): boolean {
   return BEFORE_VALUE.test(before) && !AFTER_NAME.test(text.slice(end, end + 8));
 }
 
-/** Returns the text as it is, in a URL, and in a string of JSON, also in that of Go and inside another one. */
+/**
+ * Returns the ways in which a program may print the text: verbatim, URL-encoded, and JSON-escaped once or twice, with
+ * and without Go's HTML escapes.
+ */
 function escapedForms(text: string): readonly string[] {
   const inJson = escaped(text);
   const inGo = inJson.replaceAll(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);

@@ -6,12 +6,17 @@ import { ProcessOutput } from "./output.ts";
 import type { EnvVars } from "./variables.ts";
 import { KILL_SESSION, startWatchdog } from "./watchdog.ts";
 
-/** The pipes close after the exit, unless a process that has left the group holds them. */
+/** How long we wait for the pipes to close after the exit. A process that left the group may hold them open forever. */
 const LAST_OUTPUT_MS = 1_000;
 
 type ProcessEnd = NonNullable<StartedProgram["end"]>;
 
-/** A program in a session of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
+/**
+ * Runs a program in its own session, so that we can kill it together with everything that it started.
+ *
+ * With `go run ./cmd`, for example, the operator is our grandchild, and killing only `go` would leave it running into
+ * the next run. We kill the whole session on disposal and when we exit. If we're killed ourselves, a watchdog does it.
+ */
 export class Subprocess implements StartedProgram {
   end: StartedProgram["end"];
   readonly #ending: PromiseWithResolvers<ProcessEnd> = Promise.withResolvers();
@@ -31,7 +36,7 @@ export class Subprocess implements StartedProgram {
     try {
       this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
     } catch (error) {
-      // Node throws some errors, such as that about a program for another system, and emits the others.
+      // Node throws some spawn errors, such as for a binary built for another system, and emits the rest.
       this.#noteFailure(error);
       return;
     }
@@ -45,7 +50,7 @@ export class Subprocess implements StartedProgram {
       const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `exited with code ${code}` };
       void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => this.#noteEnd(end));
     });
-    // Processes end before their folders are removed.
+    // Prepend the listener, so that processes are killed before their folders are removed.
     process.prependListener("exit", this.#kill);
   }
 

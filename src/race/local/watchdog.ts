@@ -1,4 +1,8 @@
-// Cleans up after this process has been killed with SIGKILL, which no handler sees.
+// Cleans up even if this process is killed with SIGKILL, which no handler can catch.
+//
+// Suppose that a CI job times out in the middle of a trial. etcd and the operator run in their own sessions, so they'd
+// survive. Each therefore has a shell that blocks on a pipe from us. When we die, the pipe closes, and the shell runs
+// its script.
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 
@@ -10,15 +14,15 @@ for stat in /proc/[0-9]*/stat; do
   [ "$4" = "$TARGET" ] && kill -KILL "\${line%% *}"
 done`;
 
-/** The pause lets the processes that write there end first. */
+/** Pauses first, so that the processes that write to the folder are gone. */
 export const REMOVE_FOLDER = `sleep 1; chmod -R u+w "$TARGET"; rm -rf "$TARGET"`;
 
-/** Starts a shell that waits for its standard input to close, which happens when this process ends, and then runs a script. Disposing cancels that. */
+/** Starts a shell that runs `script` when this process ends, with `target` in $TARGET. Disposing cancels it. */
 export function startWatchdog(script: string, target: string): Disposable {
   const env = { PATH: process.env["PATH"], TARGET: target };
-  // In a session of its own, it survives a signal to the process group of a CI job.
+  // Give it its own session, so that it survives a signal to the CI job's process group.
   const shell = spawn("sh", ["-c", `read _; ${script}`], { env, stdio: ["pipe", "ignore", "ignore"], detached: true });
-  // A system without sh has only the cleanup at a normal exit.
+  // Without sh, we only clean up on a normal exit.
   shell.once("error", () => {});
   shell.unref();
   (shell.stdin as Socket | null)?.unref();

@@ -1,4 +1,8 @@
-// Finds out whether the delayed runs of a type have tried it: each test that succeeds without a delay must do so again, or be evaluated.
+// Checks whether the delayed runs of a type really tested it, so that we don't report "no race" without evidence.
+//
+// Suppose that a delay makes one Ginkgo spec time out, and fail-fast then skips the other 30. Nothing looks like a
+// race, but those specs never ran. So every test that passes without a delay must either pass again, or fail in a way
+// that oracle.ts can judge. Anything else is a gap, which we report with a remedy.
 import { formatDuration, pluralize } from "../../library/base/index.ts";
 import { failuresIn, type FailureVerdict, isLateEvent, type JudgedFailure } from "./oracle.ts";
 import type { SuiteRun } from "./suite-run.ts";
@@ -9,14 +13,14 @@ export interface Gap {
   readonly reason: string;
   /** What would settle it. */
   readonly remedy: string;
-  /** False for a normal run in which no object of the type has happened to change. */
+  /** False if the run was fine, and simply no object of the type changed. */
   readonly isBroken: boolean;
   readonly log: readonly string[];
 }
 
 export interface TypeEvidence {
   readonly runs: readonly SuiteRun[];
-  /** The new failures of all runs, and those of them that have repeated with a current cache. */
+  /** The new failures from all runs. `confirmed` has those that repeated while the cache was up to date. */
   readonly failures: readonly JudgedFailure[];
   readonly confirmed: readonly JudgedFailure[];
 }
@@ -58,22 +62,25 @@ export function excuseOf({ verdict, watches }: JudgedFailure): Pick<Gap, "reason
   return { reason: example ? `${reason}, such as ${example.resource}/${example.name}` : reason, remedy };
 }
 
-/** Returns undefined if each run has reached its end, one had a late event, and no test is left open. */
+/**
+ * Returns the first gap, or undefined if every run finished, at least one event was delayed, and every test is
+ * accounted for.
+ */
 export function firstGap(evidence: TypeEvidence, undelayed: readonly SuiteRun[]): Gap | undefined {
   const { runs, failures } = evidence;
   const log = runs[0]?.log ?? [];
-  const earlyEnd = runs.map(earlyEndOf).find(Boolean);
+  const earlyEnd = runs.map(detectEarlyEnd).find(Boolean);
   if (earlyEnd) return earlyEnd;
   const missing = missingTests(runs, undelayed) ?? missingSpecs(runs, undelayed);
   if (!runs.some(({ events }) => events.some(isLateEvent))) {
     const isBroken = failures.length > 0 || missing !== undefined;
     return { reason: "no event was delayed", remedy: READ_LOG, isBroken, log };
   }
-  if (missing === undefined) return openFailure(evidence);
+  if (missing === undefined) return findUnjudgedFailure(evidence);
   return { reason: missing, remedy: RUN_ALL, isBroken: true, log };
 }
 
-function earlyEndOf(run: SuiteRun): Gap | undefined {
+function detectEarlyEnd(run: SuiteRun): Gap | undefined {
   const { end, durationMs, log } = run;
   if (!end) {
     const duration = formatDuration(Math.ceil(durationMs / 1_000) * 1_000);
@@ -95,7 +102,7 @@ function missingTests(runs: readonly SuiteRun[], undelayed: readonly SuiteRun[])
     if (result.outcome !== "passed" || passed.has(key) || failed.has(key)) return false;
     const top = topLevelOf(result);
     if (skipped.has(key) || top.test === result.test) return true;
-    // A subtest may have another name in each run.
+    // A subtest's name may differ in each run, so compare how many of them ran.
     return !passed.has(testKey(top)) && runs.every((run) => subtestsRun(run, top) < subtestsRun(baseline, top));
   });
   const [first] = missing;
@@ -113,7 +120,7 @@ function missingSpecs(runs: readonly SuiteRun[], [baseline]: readonly SuiteRun[]
   return undefined;
 }
 
-function openFailure({ runs, failures, confirmed }: TypeEvidence): Gap | undefined {
+function findUnjudgedFailure({ runs, failures, confirmed }: TypeEvidence): Gap | undefined {
   const judged = new Set([...confirmed, ...failures.filter(({ verdict }) => verdict === "late")].map(testKey));
   const open = failures.find((one) => !judged.has(testKey(one)) && !runs.some((run) => hasPassed(one, run, runs)));
   if (!open) return undefined;
@@ -121,7 +128,10 @@ function openFailure({ runs, failures, confirmed }: TypeEvidence): Gap | undefin
   return { reason: `${fullName(open)} has failed, but ${reason}`, remedy, isBroken: true, log: [] };
 }
 
-/** A spec has passed if it has not failed in a run with all specs of its suite. A subtest may have passed under another name. */
+/**
+ * Whether the test passed in `run`. Without a result under its name, a spec counts as passed if its whole suite ran,
+ * and a subtest if its parent passed with all of its subtests.
+ */
 function hasPassed(test: NamedTest, run: SuiteRun, runs: readonly SuiteRun[]): boolean {
   const own = run.results.filter((result) => testKey(result) === testKey(test));
   if (own.length > 0) return own.every(({ outcome }) => outcome === "passed");

@@ -1,5 +1,8 @@
-// Takes the port and the certificate that envtest has prepared for kube-apiserver. Forwards everything to the real server behind it, as the
-// same user, and delays only the events of the watches of one type.
+// A proxy that delays one type's watch events for an envtest suite, without any change to the tests.
+//
+// envtest prepares a port and a certificate for kube-apiserver. The proxy takes both, and the real API server listens
+// on another port (see stand-in.ts). When a test creates a Job, the request passes through at once, as the same user,
+// but the Job's watch event is held back for the delay. A proxy lives as long as its API server.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -27,7 +30,7 @@ import {
 
 /** An API server that the tests have started. */
 export interface SuiteServer {
-  /** The folder of their package. */
+  /** The folder of the Go package whose tests started it. */
   readonly folder: string;
   /** Infinity while it runs. */
   endedAt: number;
@@ -49,9 +52,9 @@ export interface LateProxyOptions {
   readonly flags: readonly string[];
   readonly server: SuiteServer;
   readonly delay: Delay | undefined;
-  /** The names of the objects whose events are not delayed. They still wait for earlier events of their watch. */
+  /** The names of objects whose events aren't delayed. They still queue behind earlier events on the same watch. */
   readonly onTime: ReadonlySet<string> | undefined;
-  /** Gets each change. */
+  /** The proxy appends every change to this array. */
   readonly events: SuiteEvent[];
   /** Gets the values of each Secret in a watch, and the names of all objects. */
   readonly secrets: SecretValues;
@@ -61,7 +64,10 @@ export interface LateProxyOptions {
 export class LateProxy implements AsyncDisposable {
   /** Where the real server must listen. */
   readonly serverPort: number;
-  /** What it must trust: envtest keeps the key of its own authority in memory, so the proxy signs for each user with another. */
+  /**
+   * The CAs that the real API server must trust. envtest keeps its CA key in memory, so the proxy needs a CA of its own
+   * to issue a certificate for each user.
+   */
   readonly clientAuthorities: string;
   readonly #options: LateProxyOptions;
   readonly #host: string;
@@ -82,7 +88,7 @@ export class LateProxy implements AsyncDisposable {
     this.#authority = new ClientAuthority(options.clock.now());
     this.clientAuthorities = `${ca}\n${this.#authority.cert}`;
     const tls = { cert: this.#certificate, key: read("tls-private-key-file", "apiserver.key"), ca };
-    // A client cannot repeat a write that it has sent while the server closed an idle connection.
+    // Never close idle connections, because a client can't safely retry a write that it sent just as we closed one.
     this.#server = createServer({ ...tls, requestCert: true, rejectUnauthorized: false, keepAliveTimeout: 0 })
       .on("connection", (socket: Duplex) => this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket))))
       .on("request", (incoming, outgoing) => void this.#pass(incoming, outgoing).catch(() => outgoing.destroy()))
@@ -123,7 +129,7 @@ export class LateProxy implements AsyncDisposable {
     const upstream = request({ agent: this.#agentFor(incoming), method, path: url, headers, signal: gone.signal });
     incoming.pipe(upstream.on("error", () => outgoing.destroy()));
     const [reply] = (await once(upstream, "response")) as [IncomingMessage];
-    // A client of a quiet watch waits for the headers.
+    // Flush the headers, or the client of a quiet watch would wait for them until the first event.
     outgoing.writeHead(reply.statusCode ?? 502, reply.rawHeaders).flushHeaders();
     await pipeline(watched && reply.statusCode === 200 ? this.#late(reply, watched, gone.signal) : reply, outgoing);
   }
@@ -163,7 +169,10 @@ export class LateProxy implements AsyncDisposable {
     pipeline(socket, upstream, socket).catch(() => upstream.destroy());
   }
 
-  /** A client without a valid certificate gets none, and may still have a token. */
+  /**
+   * Returns the agent that connects as the same user. A client without a valid certificate gets none upstream either,
+   * but may still have a token.
+   */
   #agentFor({ socket }: IncomingMessage): Agent {
     const client = socket as TLSSocket;
     const { CN: user = "", O: groups = [] } = client.authorized ? client.getPeerCertificate().subject : {};
@@ -180,7 +189,7 @@ export class LateProxy implements AsyncDisposable {
   }
 }
 
-/** The last of several flags with one name counts. */
+/** Returns a flag's value. If the flag is repeated, the last one wins. */
 function valueOf(name: string, flags: readonly string[]): string | undefined {
   return flags.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
 }

@@ -1,18 +1,27 @@
-// Evaluates a failed test by the watches of its API server. Most new failures are only timeouts. If several messages may be the failure, or
-// several servers may be the test's own, the result must hold for all of them.
+// Decides whether a test failed because of a race, or only timed out because of our delay, as most new failures do.
+//
+// Suppose that a test gives up after waiting 10 s for a status. If a delayed event was still on its way, the controller
+// might have caught up, so the verdict is `late`. If the last event was delivered 9 s earlier, the controller had
+// everything that it needed and still got it wrong, so the verdict is `current`.
+//
+// We can't always tell which message was the failure, or which API server the test used. A verdict must then hold for
+// all candidates.
 import { dirname } from "node:path";
 import type { SuiteEvent } from "./late-proxy.ts";
 import type { SuiteRun } from "./suite-run.ts";
 import { isSubtest, testKey, type TestMessage, type TestResult } from "./test-results.ts";
 
-/** For this long before a failure, or for the delay if that is longer, no event may be waiting or arriving. */
+/**
+ * The cache counts as up to date if no event was pending or delivered for this long before the failure, or for the
+ * delay if that's longer.
+ */
 const MIN_QUIET_MS = 500;
-/** An object is busy if it has changed in this many different seconds, and is still changing at the failure. */
+/** An object is busy if it changed in this many different seconds, and was still changing at the failure. */
 const BUSY_SECONDS = 3;
 
 /**
- * `busy` means that the cache was current except for busy objects. They may be unrelated to the test, or show that the controller is still
- * at work, so such a failure is neither a timeout nor a race.
+ * `busy` means that the cache was up to date except for busy objects. Those may be unrelated to the test, or may show
+ * that the controller is still working, so the failure counts as neither a timeout nor a race.
  */
 export type FailureVerdict =
   | "current"
@@ -41,13 +50,13 @@ export interface JudgedFailure extends TestResult {
   readonly watches: WatchesAtFailure | undefined;
 }
 
-/** A test fails with each of its subtests, so only these count. */
+/** Returns the innermost failures, because a test also fails whenever one of its subtests does. */
 export function failuresIn({ results }: Pick<SuiteRun, "results">): readonly TestResult[] {
   const failed = results.filter(({ outcome }) => outcome === "failed");
   return failed.filter((outer) => !failed.some((inner) => isSubtest(inner, outer)));
 }
 
-/** Returns the failures of tests that fail in no run without a delay, in their order. */
+/** Judges the failures of tests that never failed without a delay, and returns them in chronological order. */
 export function newFailures(run: SuiteRun, undelayed: readonly SuiteRun[], delayMs: number): readonly JudgedFailure[] {
   const known = new Set(undelayed.flatMap(failuresIn).map(testKey));
   const usual = Map.groupBy(
@@ -70,8 +79,9 @@ export function isSuspect({ verdict }: JudgedFailure): boolean {
 }
 
 /**
- * Returns the objects that must be on time in a repetition, to show whether a suspect fails by itself. A test may have waited for a busy
- * object, unless another failure has a current cache: its race may need that object to be late.
+ * Returns the objects whose events a repetition mustn't delay, so that it shows whether a suspect fails on its own.
+ * That includes busy objects, which the test may have been waiting for. If any failure had an up-to-date cache, only
+ * those failures count as suspects, because their race may need another test's busy object to be late.
  */
 export function objectsForRepetition(failures: readonly JudgedFailure[], run: SuiteRun): readonly string[] {
   const current = failures.filter(({ verdict }) => verdict === "current");
@@ -81,7 +91,10 @@ export function objectsForRepetition(failures: readonly JudgedFailure[], run: Su
   return [...busy, ...eventsOfEarlierTimeouts(others, suspects, run)].map(({ name }) => name);
 }
 
-/** Returns the events that were late while a test timed out before a suspect. Such a test may skip its cleanup, and so break a later one. */
+/**
+ * Returns the events that were delayed during tests that timed out before a suspect. Such a test may skip its cleanup,
+ * and so break a later one.
+ */
 function eventsOfEarlierTimeouts(
   timeouts: readonly JudgedFailure[],
   suspects: readonly JudgedFailure[],
@@ -103,7 +116,7 @@ function withoutLogs(failure: TestResult, passes: readonly TestResult[]): TestRe
   return { ...failure, messages: failure.messages.filter((message) => !logs.has(formOfMessage(message))) };
 }
 
-/** Times, ports and most generated names have a digit, and differ in each run. */
+/** Drops the words with a digit, because times, ports and most generated names differ in each run. */
 function formOfMessage({ location, text }: TestMessage): string {
   return [location, ...text.split(/\s+/).filter((word) => !/\d/.test(word))].join(" ");
 }
@@ -124,7 +137,10 @@ function judgeFailure(failure: TestResult, run: SuiteRun, delayMs: number): Judg
   return withBusy ? { ...judged("busy"), watches: withBusy } : judged("current");
 }
 
-/** Packages run in parallel, each in its own folder. Without the wrapper, the place of a failure may show which. */
+/**
+ * Returns the events from the test's own package, because packages run in parallel. Without our test wrapper, we guess
+ * the package from the failure's location, and fall back to all events.
+ */
 function eventsOfPackage({ folder, messages }: TestResult, { events }: SuiteRun): readonly SuiteEvent[] {
   const wanted = folder ?? dirname(messages[0]?.location ?? "");
   const own = events.filter(({ server }) => server.folder === wanted);
@@ -154,7 +170,10 @@ function watchesAt(
   return states.toSorted((a, b) => a.currentMs - b.currentMs);
 }
 
-/** If only busy objects were ever late, the failure must be due to them, so they stay. */
+/**
+ * Separates the busy objects from the other events. If nothing else was ever delayed, they must be the cause of the
+ * failure, so they're kept.
+ */
 function withoutBusyObjects(
   events: readonly SuiteEvent[],
   at: number,

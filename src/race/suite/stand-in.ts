@@ -1,12 +1,18 @@
-// The kube-apiserver that envtest starts. It is a script that asks the trial for further flags, and then becomes the real server on another
-// port. So envtest's signals reach that server, and the proxy on envtest's port is part of the trial's own process.
+// A shell script that envtest starts in place of kube-apiserver, so that we can put a proxy in front of the real one.
+//
+// The script writes its arguments to a `.call` file, and waits. `serveCalls` starts a proxy on the port that envtest
+// chose, and responds with a file of extra flags that move the real API server to another port. The script then execs
+// that server, so envtest's signals reach it directly, while the proxy runs in our own process. The first `serveCalls`
+// after the server exits closes its proxy.
 import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { StalewatchError } from "../../library/base/index.ts";
 import { downloadedBinaries, type EnvVars, programsStartedBy, type Scratch } from "../local/index.ts";
 import { LateProxy, type LateProxyOptions, type SuiteEvent, type SuiteServer } from "./late-proxy.ts";
 
-/** Writes a call, with a zero byte after each word. The response has the path of the real server, and then one flag per line. */
+/**
+ * The call is a list of NUL-terminated words. The response has the real server's path, followed by one flag per line.
+ */
 const SCRIPT = `#!/bin/sh
 folder=$(dirname "$0")
 printf '%s\\0' "$PPID" "$PWD" "$RACE_TEST_FOLDER" "$KUBEBUILDER_ASSETS" "$@" >"$folder/$$.draft" && mv "$folder/$$.draft" "$folder/$$.call"
@@ -35,7 +41,7 @@ interface StandInCall {
 }
 
 export interface StandInOptions extends Pick<LateProxyOptions, "delay" | "onTime" | "secrets" | "clock"> {
-  /** Those of the user. */
+  /** The user's environment variables. */
   readonly variables: EnvVars;
 }
 
@@ -46,7 +52,7 @@ export class StandIn implements AsyncDisposable {
   servers = 0;
   readonly #scratch: Scratch;
   readonly #options: StandInOptions;
-  /** By the process of the real server. */
+  /** Keyed by the real API server's PID. */
   readonly #proxies: Map<number, { proxy: LateProxy; server: SuiteServer }> = new Map();
 
   constructor(scratch: Scratch, options: StandInOptions) {
@@ -100,7 +106,10 @@ export class StandIn implements AsyncDisposable {
   }
 }
 
-/** Looks where envtest would. A `BinaryAssetsDirectory` is only in the code of the tests, but they have started etcd from it. */
+/**
+ * Finds kube-apiserver where envtest would. We can't see a `BinaryAssetsDirectory` in the tests' code, but we can see
+ * where they started etcd from.
+ */
 export function realServerFor({ parent, folder, assets }: Omit<StandInCall, "flags">, variables: EnvVars): string {
   const named = variables["TEST_ASSET_KUBE_APISERVER"] || (assets && serverIn(assets));
   const etcds = programsStartedBy(parent).filter((program) => program.endsWith("/etcd"));

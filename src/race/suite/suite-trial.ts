@@ -1,4 +1,9 @@
-// The main loop of a trial of a suite: one run without a delay, one for each type, and repetitions and a control for a suspect.
+// The main loop for trying a Go test suite: one run without a delay, and then one for each watched type.
+//
+// Suppose that a test fails while Job events are delayed, although the cache had long caught up (see oracle.ts). We
+// repeat that run. If the same test fails that way again, a second run without a delay checks that it isn't simply
+// flaky, and then we report a race. All verdicts are derived from the runs each time, so that control can still clear
+// one.
 import { formatDuration, pluralize } from "../../library/base/index.ts";
 import {
   frameworkFixes,
@@ -16,10 +21,15 @@ import type { SuitePlan, SuiteRun } from "./suite-run.ts";
 import { testKey } from "./test-results.ts";
 
 export const DEFAULT_SUITE_DELAY_MS = 300;
-/** A delayed run may take this many times as long as the first, plus the extra time: each failed test waits out its timeout. */
+/**
+ * A delayed run may take this many times as long as the first, plus the extra time below, because each failing test
+ * waits out its timeout.
+ */
 const LIMIT_FACTOR = 3;
 const LIMIT_EXTRA_MS = 120_000;
+/** The most runs for one type and delay, including repetitions. */
 const MAX_DELAYED_RUNS = 4;
+/** If a verdict is borderline (see `needsShorterDelay`), we try once more with the delay divided by this. */
 const SHORTER_DIVISOR = 3;
 
 const USE_SAMPLES =
@@ -88,12 +98,12 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
   } catch (error) {
     if (setup.signal.aborted)
       setup.onInterrupt({
-        ...resultOf(runs, setup),
+        ...buildResult(runs, setup),
         unfinished: { reason: INTERRUPTED, remedy: "run the trial again", log: [] },
       });
     throw error;
   }
-  return resultOf(runs, setup);
+  return buildResult(runs, setup);
 }
 
 /** Returns the title by which a user can accept a failure. */
@@ -144,13 +154,16 @@ function isCurrent({ verdict }: JudgedFailure): boolean {
   return verdict === "current";
 }
 
-/** A race may break another test in each run, so the runs continue while each has a suspect. */
+/** A race may break a different test each time, so keep going while every run has a suspect and none has repeated. */
 function needsRepetition(typeRuns: TypeRuns, runs: SuiteRuns): boolean {
   const hasSuspects = typeRuns.runs.every((run) => newFailures(run, runs.undelayed, typeRuns.delayMs).some(isSuspect));
   return hasSuspects && typeRuns.runs.length < MAX_DELAYED_RUNS && repeatedIn(typeRuns, runs).length === 0;
 }
 
-/** A test that has failed just after the last delivery may be a race too. With a shorter delay, its cache is current for longer. */
+/**
+ * A test that failed shortly after the last delivery may have hit a race too. A shorter delay leaves its cache up to
+ * date for longer, which can settle that.
+ */
 function needsShorterDelay(typeRuns: TypeRuns, runs: SuiteRuns): boolean {
   const [run] = typeRuns.runs;
   if (!run || repeatedIn(typeRuns, runs).length > 0) return false;
@@ -170,7 +183,7 @@ function confirmedIn(typeRuns: TypeRuns, runs: SuiteRuns): readonly JudgedFailur
   return repeatedIn(typeRuns, runs, isCurrent);
 }
 
-/** Returns the first failure of each test that has a failure that `counts` in two runs. */
+/** Returns the first failure of each test whose failures satisfy `counts` in at least two runs. */
 function repeatedIn(
   typeRuns: TypeRuns,
   { undelayed }: SuiteRuns,
@@ -190,7 +203,7 @@ function failuresOfType(typeRuns: TypeRuns, { undelayed }: SuiteRuns): readonly 
   return typeRuns.runs.flatMap((run) => newFailures(run, undelayed, typeRuns.delayMs));
 }
 
-function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
+function buildResult(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   const [baseline] = runs.undelayed;
   const races = racesIn(runs);
   const racy = new Set(races.flatMap((race) => [race.delayed, ...race.alsoDelayed]));
@@ -234,7 +247,7 @@ function gapsIn(runs: SuiteRuns): readonly (Gap & { readonly type: string })[] {
   });
 }
 
-/** A failure that several types cause belongs to the first of them. */
+/** Returns the confirmed races. If several types cause the same failure, it's reported under the first. */
 function racesIn(runs: SuiteRuns): readonly SuiteRace[] {
   const all = runs.delayed.flatMap((typeRuns) => confirmedIn(typeRuns, runs).map((failure) => ({ failure, typeRuns })));
   const byFailure = [...Map.groupBy(all, ({ failure }) => `${testKey(failure)} ${failure.message?.location}`).values()];

@@ -1,4 +1,7 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
+//
+// Almost everything that a trial knows is in its list of run records. For example, if the program took 10 s to start in
+// the first run, `conditionsAfter` reads that from the record and doubles the time limits of all later runs.
 import { formatDuration, messageOf, pluralize, StalewatchError } from "../../library/base/index.ts";
 import type { RaceResult } from "./result.ts";
 import { assess, failedStartsInRow, nextRun, runsLeft } from "./judge/next-run.ts";
@@ -23,11 +26,11 @@ import { resultSoFar, trialResult } from "./report/trial-result.ts";
 export interface TrialListener {
   /** Called when a run begins, or begins a long wait. */
   readonly onProgress?: (description: string) => void;
-  /** Called when a run has ended, also with an error or an interruption. `number` starts at 1. */
+  /** Called when a run ends, even with an error or an interruption. `number` starts at 1. */
   readonly onRun?: (run: RunRecord, number: number, description: string) => void;
   /** Called when a run has confirmed a race, once per delayed type. A later run without a delay can still refute it. */
   readonly onRace?: (delayed: string) => void;
-  /** Gets what the finished runs show, before an interrupted trial rejects. Not called if no run has finished. */
+  /** Receives the results so far, just before an interrupted trial rejects. Not called if no run has finished. */
   readonly onInterrupt?: (soFar: RaceResult) => void;
 }
 

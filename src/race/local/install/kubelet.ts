@@ -1,3 +1,9 @@
+// Works out the environment variables and mounted files that the operator's container would get, so that we can run it
+// as a local process.
+//
+// Suppose that its Deployment reads POD_NAMESPACE from the downward API, and mounts a certificate from a Secret. We
+// resolve both as the kubelet would, from the objects that are in the cluster right now. Nothing is cached, so a later
+// call sees a Secret that the program has filled in since.
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
 import { parseQuantity } from "../../../library/kube/index.ts";
@@ -20,7 +26,10 @@ const DEFAULT_MODE = 0o644;
 const GROUP_MODE = 0o440;
 const CLUSTER_AUTHORITY = "kube-root-ca.crt";
 
-/** The values of the downward API that a pod gets only on a node. The program may listen on its address, so that is loopback. */
+/**
+ * The downward API values that a pod only gets on a node. The addresses are loopback, because the program may listen on
+ * them.
+ */
 const ON_NODE: Readonly<Record<string, string>> = {
   "spec.nodeName": NODE_NAME,
   "spec.serviceAccountName": "default",
@@ -104,7 +113,7 @@ export class Kubelet {
     return this.#withGroup(this.#privateMode());
   }
 
-  /** A token is closed to others if the pod says who runs it. */
+  /** Returns 0600 if the pod specifies a user or an fsGroup, because the token then needn't be world-readable. */
   #privateMode(): number | undefined {
     const { pod, container } = this.#workload;
     const { fsGroup, runAsUser } = fieldsAt(fieldsAt(pod, "spec"), "securityContext");

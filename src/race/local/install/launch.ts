@@ -1,4 +1,9 @@
-// Gives the program the arguments, the environment variables and the mounted files of the container that it replaces.
+// Gives the program the arguments, environment variables and mounted files of the container that it replaces.
+//
+// Suppose that the Deployment passes `--config=/etc/operator/config.yaml`, and mounts that file from a ConfigMap. With
+// a mount namespace, the program finds it at that very path (see pod-root.ts). Without one, we rewrite the argument to
+// point into a scratch folder. The files follow changes to their ConfigMaps and Secrets, and the variables are resolved
+// again at each restart.
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, join, resolve } from "node:path";
 import { type Json, recordsIn, StalewatchError } from "../../../library/base/index.ts";
@@ -12,20 +17,29 @@ import { isWithin, PodRoot } from "./pod-root.ts";
 import { serviceVariables } from "./service-variables.ts";
 import { containerArguments, type OperatorPod } from "./workload.ts";
 
-/** The variables that are not taken from the container: the program would not be found, or would look for another cluster. */
+/**
+ * Variables that we never take from the container, because the program wouldn't be found, or would look for another
+ * cluster.
+ */
 const OF_TRIAL = /^(?:PATH|HOME|KUBECONFIG|KUBERNETES_(?:MASTER|SERVICE_\w+))$/;
 const LEADER_ELECTION = /^(--?(?:leader-elect|enable-leader-election))(?:=true)?$/;
-/** The trial has its own service account, and the machine its own devices. Shared memory is an ordinary volume. */
+/**
+ * Mounts that we skip: the trial provides the service account, and the machine provides /proc, /sys and /dev, except
+ * for /dev/shm.
+ */
 const NOT_MOUNTED = /^\/(?:proc|sys|dev(?!\/shm(?:\/|$)))(?:\/|$)|\/kubernetes\.io\/serviceaccount(?:\/|$)/;
-/** Each container has these for itself, also without a volume. */
+/** Every container has its own copy of these, even without a volume. */
 const TEMPORARY_FOLDERS: readonly string[] = ["/tmp", "/var/tmp"];
 const SHELL_NAME = /^[A-Za-z_]\w*$/;
-/** A whole value, or that of a flag. A word without a dot or a slash is more likely a subcommand or a setting. */
+/**
+ * Matches a relative path, alone or as a flag's value. A word without a dot or slash is more likely a subcommand or a
+ * setting.
+ */
 const RELATIVE_PATH = /(?<=^|^-[^=]*=)(?=.*[./])[\w.][\w./-]*$/;
 
 /**
- * Writes the files of the pod. The result gives the command for each start, with the variables of that moment.
- * Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off.
+ * Writes the pod's files, and returns a function that builds the command for each start. Without `unshare` (a mount
+ * namespace), that rewrites volume paths and turns leader election off.
  */
 export function launchAsContainer(
   workload: OperatorPod,
@@ -39,7 +53,7 @@ export function launchAsContainer(
   // With a token, kopf calls kubernetes.default.svc, whatever the variables say.
   const hasToken = unshare !== undefined && !program.some((word) => basename(word) === "kopf");
   const clusterVariables = hasToken ? serviceVariables(proxyAsService(url)) : [];
-  // A Service of the trial leads nowhere, so a variable of the user with such a name stays.
+  // The trial's Services lead nowhere, so the user's own variable with the same name takes precedence.
   const links = new Map([...[...kubelet.serviceLinks()].filter(([name]) => !(name in env)), ...clusterVariables]);
   let variables = kubelet.variables(links);
   const temporary = temporaryFolder(variables.get("TMPDIR"));
@@ -47,7 +61,10 @@ export function launchAsContainer(
   const ownPaths = [...mountPaths, ...TEMPORARY_FOLDERS, temporary];
   for (const path of ownPaths) root.own(path);
 
-  /** The program starts in the user's folder, so a path from the container's own must become absolute. */
+  /**
+   * Makes a relative path to a mounted file absolute, because the program starts in the user's folder, not the
+   * container's.
+   */
   const anchor = (text: string): string =>
     text.replace(RELATIVE_PATH, (relative) => {
       const path = resolve("/", textAt(container, "workingDir"), relative);
@@ -81,7 +98,7 @@ export function launchAsContainer(
   root.write(join(SERVICE_ACCOUNT, "namespace"), Buffer.from(workload.namespace));
   root.write(join(SERVICE_ACCOUNT, "ca.crt"), Buffer.from(certificate));
   if (hasToken) root.write(join(SERVICE_ACCOUNT, "token"), Buffer.from(token), kubelet.tokenMode());
-  // The files of the trial stay out of the pod's folders, so the program still has them after it has emptied /tmp.
+  // Keep the trial's own files outside the pod's folders, so that they survive if the program empties /tmp.
   const { KUBECONFIG = "", HOME = "", ...others } = env;
   const home = root.reach(HOME);
   const trialEnv = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
@@ -101,13 +118,13 @@ function proxyAsService(url: string): Json {
   return { metadata: { name: "kubernetes" }, spec: { clusterIP: hostname, ports: [{ name: "https", port }] } };
 }
 
-/** Returns the words that set variables such as `log.level` again, which the shell that enters the pod has dropped. */
+/** Returns an `env` command that restores variables such as `log.level`, which the shell that enters the pod drops. */
 function restoring(variables: LaunchSpec["env"]): readonly string[] {
   const dropped = Object.entries(variables).filter(([name]) => !SHELL_NAME.test(name));
   return dropped.length > 0 ? ["env", "--", ...dropped.map(([name, value = ""]) => `${name}=${value}`)] : [];
 }
 
-/** The root and a relative path would lead to files of the machine. */
+/** Falls back to /tmp for `/` or a relative path, which would lead to the machine's files. */
 function temporaryFolder(containerLaunch: string = ""): string {
   return isAbsolute(containerLaunch) && resolve(containerLaunch) !== "/" ? resolve(containerLaunch) : "/tmp";
 }
@@ -135,7 +152,7 @@ function mountVolumes(
   return mountPaths;
 }
 
-/** The kubelet also keeps the files of an object that is gone. */
+/** Skips the update if an object is missing. The kubelet also keeps the old files in that case. */
 function unlessMissing(update: () => unknown): void {
   try {
     update();

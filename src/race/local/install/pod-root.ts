@@ -1,4 +1,9 @@
-// A folder with the files of a pod. In a mount namespace, it becomes the root of the program, and shows the machine's files next to them.
+// Builds the file system that the program would see in its pod, without a container runtime.
+//
+// Suppose that an operator reads its certificate from /tmp/k8s-webhook-server. We write the pod's files into a scratch
+// folder, bind-mount the rest of the machine's files around them, and make that folder the program's root in a mount
+// namespace. The machine's own /tmp is untouched. The mounts end with the namespace, and the files with the scratch
+// folder.
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,14 +14,14 @@ import type { EnvVars } from "../variables.ts";
 import { listFolder } from "./needed-paths.ts";
 import { badInstallation } from "./objects.ts";
 
-/** Root needs no user namespace, in which it would lose its access to the files of others. */
+/** Tried in this order. Root doesn't need a user namespace, and would lose access to other users' files in one. */
 const WAYS_TO_UNSHARE: readonly (readonly string[])[] = [
   ["unshare", "--mount"],
   ["unshare", "--mount", "--map-root-user"],
 ];
-/** An entry of the machine may be gone by now, so a mount may fail. */
+/** Mount errors are ignored, because one of the machine's files may have disappeared by now. */
 const ENTER = 'mount --no-mtab --all --fstab "$0" 2>/dev/null; exec unshare "$@"';
-/** Where the program finds the files of the machine that a folder of the pod hides. */
+/** Where the program can still reach the machine's files that one of the pod's folders hides. */
 const MACHINE = "/stalewatch-machine";
 
 /** Returns the words that run a command in a mount namespace of its own, or undefined if the system does not allow that. */
@@ -41,7 +46,7 @@ export class PodRoot {
     return join(this.#folder, withoutLinks(resolve("/", path)));
   }
 
-  /** The program never reads half of a file, and sees no change unless there is one. */
+  /** Writes a file atomically, and only if its content changed. */
   write(path: string, content: Buffer, mode: number = 0o644): void {
     if (this.#contents.get(path)?.equals(content)) return;
     this.#contents.set(path, content);
@@ -67,7 +72,7 @@ export class PodRoot {
     return this.#contents.has(path);
   }
 
-  /** Makes a path one of the pod's own, below which the program sees nothing of the machine. */
+  /** Makes a folder belong to the pod, so that the machine's files below it are hidden. */
   own(path: string): void {
     this.#owned.add(withoutLinks(path));
     if (!fs.existsSync(this.locate(path))) fs.mkdirSync(this.locate(path), { recursive: true });
@@ -79,8 +84,8 @@ export class PodRoot {
   }
 
   /**
-   * Shows these paths of the machine inside the pod's own folders, unless the pod has a file there.
-   * They are symbolic links and no mounts, so a program that empties such a folder removes only the links.
+   * Makes these paths from the machine visible inside the pod's own folders, unless the pod has a file there. We use
+   * symlinks rather than mounts, so a program that empties such a folder only removes the links.
    */
   link(paths: readonly string[]): void {
     const hidden = paths
@@ -100,7 +105,7 @@ export class PodRoot {
     const table = this.#scratch.write(
       "fstab",
       [
-        // This folder is itself on the machine. Without this line, its mounts would show up there again.
+        // This folder is itself on the machine, so make it unbindable, or its mounts would appear again inside it.
         mountLine(this.#folder, this.#folder, "bind,unbindable"),
         mountLine("/", machine, "rbind"),
         ...this.#addMountPoints("/"),
@@ -141,7 +146,10 @@ function mountLine(source: string, target: string, options: string): string {
   return `${escapeField(source)} ${escapeField(target)} none ${options}\n`;
 }
 
-/** /var/run leads to /run on most systems, and the pod's files must be at both. */
+/**
+ * Resolves symlinks in the part of the path that exists. /var/run usually links to /run, and the pod's files must be at
+ * both.
+ */
 function withoutLinks(path: string): string {
   return fs.existsSync(path) ? fs.realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
 }

@@ -1,4 +1,9 @@
-// Leads the API server's calls to the program during a run, and says when the samples can rely on them.
+// Routes the API server's webhook calls to the local program, and holds the samples back until the webhooks respond.
+//
+// Suppose that an operator starts watching a few seconds before it serves its validating webhook. A sample applied in
+// between would be rejected, so `firstSilent` is polled until a TLS handshake succeeds. If that hasn't happened after
+// 15 s, we look for a cause that waiting can't fix, and work around it. That finding lasts for the whole trial, so
+// later runs don't wait again.
 import { type Clock, type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   type ApiType,
@@ -38,8 +43,9 @@ const CONFIGURATION_TYPES: Readonly<Record<string, ApiType>> = {
 };
 
 /**
- * What a run has found out about a webhook, so that later runs do the same at once. `foreign`: another container serves
- * it. `untrusted`: someone else would set its caBundle. `unserved`: the program has registered it, but does not respond.
+ * What a run found out about a webhook. `foreign`: another container serves it, so we remove it. `untrusted`: another
+ * component would set its caBundle, so we do. `unserved`: the program registered it but doesn't respond, so we stop
+ * waiting.
  */
 export type WebhookFinding = "answers" | "foreign" | "untrusted" | "unserved";
 
@@ -48,9 +54,10 @@ export class WebhookCalls {
   readonly #direct: DirectAccess;
   readonly #findings: Map<string, WebhookFinding>;
   readonly #clock: Clock;
-  /** The reasons, by the names of webhooks. */
+  /** Why each webhook was left out, by name. */
   readonly #leftOut: Map<string, string> = new Map();
   readonly #unrouted: Set<string> = new Set();
+  /** When this run first had to diagnose a silent webhook. All webhooks share this one wait. */
   #silentSince: number | undefined;
 
   /** All runs of a trial share `findings`. The mirror must watch Services. */
@@ -103,7 +110,10 @@ export class WebhookCalls {
     return undefined;
   }
 
-  /** Returns why the samples must wait. Adds the new `clientConfig` to `changes`, or none to remove the webhook. */
+  /**
+   * Returns why the samples must wait for this webhook, if they must. Puts a new `clientConfig` into `changes`, or
+   * undefined to remove the webhook.
+   */
   async #examine(webhook: Webhook, changes: Map<string, Json | undefined>): Promise<string | undefined> {
     const { name } = webhook;
     const address = addressOf(webhook);
@@ -167,7 +177,10 @@ export class WebhookCalls {
   }
 }
 
-/** A type with one version is never converted, so its webhook may lack a caBundle for good. */
+/**
+ * Whether the CRD needs its conversion webhook. With only one version it doesn't, and the webhook may never get a
+ * caBundle.
+ */
 export function isConverted(type: Json): boolean {
   return webhooksIn(type).length > 0 && recordsIn(valueAt(type, "spec", "versions")).length > 1;
 }

@@ -1,3 +1,8 @@
+// The trial's own view of the cluster, which is never delayed and never forgets an object during a run.
+//
+// Suppose that the program removes a sample's finalizer while its Job is still running. By the end of the step, both
+// objects are gone. The mirror still has their entries, with the resourceVersion at which each was created, deleted and
+// removed, so we can tell which went first. Each run starts with a new mirror.
 import { getOrCreate, type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   type Api,
@@ -12,11 +17,14 @@ import {
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import { EventReader } from "./streams.ts";
 
-/** An object and its history. The `…At` fields are resourceVersions, which in one etcd also order the changes of different types. */
+/**
+ * An object and its history. The `…At` fields are resourceVersions. With a single etcd, they also order changes across
+ * types.
+ */
 export interface MirrorEntry {
   readonly type: ApiResource;
   object: WholeObject;
-  /** Each version that differs from the one before it in more than times. */
+  /** Every version of the object, except those in which only timestamps changed. */
   readonly versions: WholeObject[];
   readonly createdAt: bigint;
   /** When its deletion began. */
@@ -31,11 +39,11 @@ export interface MirrorEntry {
 const TIMES = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[\d.]*(?:Z|[+-]\d\d:\d\d)/g;
 const BOOKKEEPING: ReadonlySet<string> = new Set(["resourceVersion", "managedFields"]);
 
-/** The trial's own cache of the cluster of a run. Lists and watches each type that it is asked to follow, and is never delayed. */
+/** Lists and watches each type that it's asked to follow, until the run ends. */
 export class Mirror {
   /** All objects by UID, including those that are gone. */
   readonly entries: Map<string, MirrorEntry> = new Map();
-  /** The first error of a list, a watch or other background work of the run, which then ends with it. */
+  /** The first error from a list, a watch or any other background work. The run ends with this error. */
   failure: unknown;
   readonly #api: Api;
   readonly #namespace: string | undefined;
@@ -130,7 +138,7 @@ export class Mirror {
   }
 }
 
-/** Returns the object as JSON, without its timestamps and without what each write changes. */
+/** Returns the object as JSON, without timestamps and the fields that change on every write. */
 export function withoutTimes(object: Json): string {
   return JSON.stringify(object, (key, value: unknown) => (BOOKKEEPING.has(key) ? undefined : value)).replace(TIMES, "");
 }

@@ -11,7 +11,12 @@ export interface DelayOptions {
 
 type Arrival = { readonly dueAt: number } & ({ readonly chunk: Uint8Array } | { readonly end: () => void });
 
-/** Delays the body of a response, as a slow watch does: the same bytes in the same order, then the end or the error, only later. */
+/**
+ * Delays a response body as a slow watch would: the same bytes in the same order, followed by the end or the error.
+ *
+ * We read the source as fast as it delivers, and give each chunk its own due time. So with a delay of 2 s, ten events
+ * that arrive together are all 2 s late, rather than taking 20 s.
+ */
 export function delayed(source: AsyncIterable<Uint8Array>, options: DelayOptions): AsyncIterable<Uint8Array> {
   const { clock, delayMs, signal } = options;
   const arrivals: Arrival[] = [];

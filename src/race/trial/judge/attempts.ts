@@ -1,4 +1,7 @@
-// Chooses what a trial tries after its first delays. Each scene has its own baseline, so a further one cannot change what the first shows.
+// Chooses which delays to try after the first round of late events.
+//
+// An operator that watches ten types has up to 30 attempts per scene, each at least a full run. So we rank them,
+// starting with its main child, such as the Jobs that it creates, and the caller plays only the first few.
 import type { SceneName } from "../result.ts";
 import { COPY_SUFFIXES } from "../play/facts/facts.ts";
 import { LATENESSES, type Lateness } from "../delays.ts";
@@ -9,7 +12,7 @@ import { hasProgramWritten, type TypeSelection } from "./type-selection.ts";
 /** A kind of lateness for a type. */
 export type Attempt = readonly [lateness: Lateness, resource: string];
 
-/** The limit of attempts per scene, which keeps a trial short. Those with late events in the first scene do not count. */
+/** Limits the attempts per scene, to keep a trial short. Late events in the first scene don't count toward it. */
 export const MAX_FURTHER_ATTEMPTS = 6;
 
 export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
@@ -23,7 +26,10 @@ export function isSameScene(first: Scene, second: Scene): boolean {
   return first.name === second.name && first.raisesGeneration === second.raisesGeneration;
 }
 
-/** Returns the type of the main child. Of those that the program creates and watches, prefers generated names, workloads, then A to Z. */
+/**
+ * Returns the type of the program's main child, among the types that it both creates and watches. Prefers children that
+ * last, then generated names, then workloads, and finally goes by alphabet.
+ */
 export function chooseChild({ facts, watched }: RunRecord): string | undefined {
   const remaining = new Set(facts.filter(({ kind }) => kind === "remains").map(({ resource }) => resource));
   const children = facts.filter(
@@ -37,7 +43,10 @@ export function chooseChild({ facts, watched }: RunRecord): string | undefined {
   return types.find(isGenerated) ?? types.find(isSimulated) ?? types[0];
 }
 
-/** Returns the attempts that can have an effect, the most promising first: the main child, the samples, and what else the program writes. */
+/**
+ * Returns the attempts that can have an effect, most promising first: the main child, then samples that the program
+ * writes, its other writes, and finally the types that it only reads.
+ */
 export function rankAttempts(
   baseline: readonly RunRecord[],
   { changed }: TypeSelection,
@@ -60,7 +69,10 @@ export function isTypeOfSample(runs: readonly RunRecord[], type: string): boolea
   return runs.some(({ writes }) => writes.some(({ resource, actor }) => resource === type && actor === "scenario"));
 }
 
-/** Whether a run with a raised generation has ignored all that came after it, as one does whose client cannot decode the new field. */
+/**
+ * Whether the program ignored everything after we incremented the generation. That happens if its client can't decode
+ * the field that we added.
+ */
 export function hasStalled({ writes }: RunRecord): boolean {
   const firstDisturbance = writes.findIndex(
     ({ actor, verb, name }) =>

@@ -1,3 +1,8 @@
+// Compares a run with the runs without a delay, and lists how it deviates from them.
+//
+// Suppose that both baseline runs create one Job, and a delayed run creates two. That's a deviation, which suspects.ts
+// then tries to repeat. If the baseline runs had created one and three, the count would prove nothing, so we'd ignore
+// it. Most of this file deals with such noise, because correct programs also vary from run to run.
 import type { FactKind } from "../result.ts";
 import { hasCountedUp } from "../play/facts/contents.ts";
 import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
@@ -12,35 +17,43 @@ export interface Deviation {
   readonly fact: Fact;
   readonly expected: number;
   readonly actual: number;
-  /** Whether the runs without a delay disagree on the count, so that the deviation may be chance. */
+  /** Whether the baseline runs disagree on the count, in which case the deviation may be due to chance. */
   readonly isDisputed: boolean;
   /** What the runs without a delay have instead of the value of the fact. */
   readonly usual?: Fact | undefined;
-  /** What the report says. `expected` and `actual` lack excused writes, and for the name `*` all stable names. */
+  /**
+   * The counts to print. Unlike `expected` and `actual`, they include excused writes, and for the name `*` they usually
+   * cover the whole type.
+   */
   readonly reported?: ReportedCounts;
 }
 
-/** Whether the deviation is in a state, which the program may still correct. Any other is an action, which cannot be undone. */
+/**
+ * Whether the deviation is in a state, which the program may still correct, rather than an action, which it can't undo.
+ */
 export function isState({ fact }: Deviation): boolean {
   return fact.step !== undefined;
 }
 
-/** Creates deviate if they exceed the baseline's maximum by this factor, even if it varies: a busy machine delays its watches too. */
+/**
+ * A busy machine delays watches too, so a racy program may create a different number of objects in each baseline run. A
+ * run still deviates if it creates more than this many times the highest of those counts.
+ */
 const BEYOND_NOISE = 2;
-/** Among this many runs without a delay, two exceptions are as rare as one among fewer. */
+/** With at least this many baseline runs, two of them may disagree with the usual count. With fewer, only one may. */
 const MANY_RUNS = 8;
 
 type FactGroups = ReadonlyMap<string, readonly Fact[]>;
 
-/** The facts of the runs without a delay. Finds how another run deviates, and ignores what they disagree on, unless that is rare. */
+/** The facts of one scene's runs without a delay. It's immutable, so each new run needs a new Baseline. */
 export class Baseline {
   /** The fields on whose values the runs without a delay disagree, such as `secrets data.password`. */
   readonly randomFields: ReadonlySet<string>;
   /** The types of children that outlive their owner without a delay, such as `configmaps of kilns.example.com`. */
   readonly leftChildren: ReadonlySet<string>;
   /**
-   * The types of samples that the program retries for an error, also without a delay. Their status only says where the last attempt has
-   * failed, and the backoff until the next can outlast any wait.
+   * The sample types that the program keeps retrying because of an error, even without a delay. We don't compare their
+   * status, because it only shows where the last attempt failed, and the backoff can outlast any wait.
    */
   readonly retriedTypes: ReadonlySet<string>;
   readonly #outcomes: readonly RunFacts[];
@@ -52,7 +65,8 @@ export class Baseline {
 
   constructor(outcomes: readonly RunFacts[], retriedTypes: ReadonlySet<string> = new Set()) {
     this.retriedTypes = retriedTypes;
-    // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
+    // A name is stable if the first two runs both have it. Later runs don't count, because they could otherwise change
+    // the key of a deviation that we're already trying to repeat.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
     this.leftChildren = usuallyLeft(outcomes.map(({ facts }) => facts));
@@ -76,7 +90,7 @@ export class Baseline {
     return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
   }
 
-  /** Whether the runs agree on at least one fact that a write of the program has caused, other than contents. */
+  /** Whether the runs agree on at least one result of the program's writes, not counting field contents. */
   get provesSomething(): boolean {
     return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
   }
@@ -93,7 +107,7 @@ export class Baseline {
           : this.#countDeviation(key, example, own, facts)) ?? []
       );
     });
-    // The contents of an object that is missing or extra add nothing.
+    // If an object is missing or extra, its fields differ too. Reporting them as well would only add noise.
     const counted = compared.filter(([key]) =>
       this.#countsOf(key).some((count) => count !== (groups.get(key)?.length ?? 0)),
     );
@@ -120,9 +134,10 @@ export class Baseline {
     const actual = own.length;
     const counts = this.#countsOf(key);
     if (example.status === DUPLICATE_QUOTE && this.#hasQuotedDuplicate) return undefined;
-    const usual = usualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
+    const usual = chooseUsualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
     if (!usual || usual.expected === actual) return undefined;
-    // Correct programs rewrite a child on their way, but not with a value that is new in each run.
+    // Correct programs also rewrite their children. That's only suspicious if the value is random, like a password, and
+    // the baseline never replaces it.
     if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
       return undefined;
     const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
@@ -135,7 +150,8 @@ export class Baseline {
       const fact = without(own, others, objectOf)[0] as Fact;
       return exceedsInFull(run, usualRuns) ? { ...usual, key: `more ${key}`, actual, fact, reported } : undefined;
     }
-    // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
+    // A program that skips an intermediate state creates and deletes fewer objects, which is harmless. If that leaves
+    // something undone, it shows up as a state.
     if (example.step === undefined) return undefined;
     return {
       ...usual,
@@ -149,12 +165,12 @@ export class Baseline {
   #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
     const usual = this.#runs[0]?.get(key) ?? [];
     if (this.randomFields.has(typeAndField(example)) || valuesKey(own) === valuesKey(usual)) return undefined;
-    // An object that has the same value in both runs is not the one to name.
+    // Values are compared across the whole type, so first drop the objects that didn't change, to avoid naming one.
     const changed = without(own, usual, objectWithValue);
     const original = without(usual, own, objectWithValue);
     const [extra] = without(changed, original, valueText);
     const [missing] = without(original, changed, valueText);
-    // A counter of attempts rightly gets further with a delay.
+    // A delay causes more attempts, so a counter is allowed to end up higher.
     if (extra && hasCountedUp(extra.course ?? []) && Number(extra.value) > Number(missing?.value ?? 0))
       return undefined;
     const fact = extra ?? { ...(missing as Fact), value: undefined, write: undefined };
@@ -230,20 +246,23 @@ function isSameTypeAndStep(first: Fact, second: Fact): boolean {
   return first.resource === second.resource && first.step?.position === second.step?.position;
 }
 
-/** Whether a status field has only got further than in the baseline, where the program still waits for its next resync. */
+/**
+ * Whether a status field has merely advanced beyond its baseline value. That happens if the baseline is still waiting
+ * for its next resync.
+ */
 function isFurtherAlong({ fact, usual }: Deviation): boolean {
   if (!usual || fact.value === undefined) return false;
   return fact.course?.includes(valueText(usual)) === true && usual.course?.includes(fact.value) === false;
 }
 
-/** Returns the facts that remain when each of the others has removed the first one with its key. */
+/** Subtracts `others` from `facts` as multisets: each of the others cancels the first remaining fact with its key. */
 function without(facts: readonly Fact[], others: readonly Fact[], keyOf: (fact: Fact) => string): readonly Fact[] {
   const left = Map.groupBy(others, keyOf);
   return facts.filter((fact) => left.get(keyOf(fact))?.pop() === undefined);
 }
 
 /** Returns the count of the runs without a delay that `actual` can be compared with, if they agree well enough on one. */
-function usualCount(
+function chooseUsualCount(
   counts: readonly number[],
   actual: number,
   kind: FactKind,

@@ -1,4 +1,8 @@
-// Counts as a person would who reads the writes of a run: with the excused ones, and for the name `*` the whole type.
+// Counts a deviation the way that a person reading the run's writes would, so that the report's numbers match them.
+//
+// Suppose that a delayed run created three Jobs, of which one is excused because its owner was already gone.
+// baseline.ts compares two, but the reader sees three, so we report three. For the name `*`, which stands for names
+// that vary between runs, we count the whole type.
 import type { Fact } from "../play/facts/facts.ts";
 
 /** One group of facts in one run. All facts have the names of their objects here, and not `*`. */
@@ -12,11 +16,14 @@ export interface CountedRun {
 export interface ReportedCounts {
   readonly expected: number;
   readonly actual: number;
-  /** The objects behind the name `*` that no usual run has. Empty if each run has other names. */
+  /** The objects behind the name `*` that no baseline run has. Empty if the names differ in every run. */
   readonly extraNames: readonly string[];
 }
 
-/** Whether a run has more than each usual one, also with the excused writes: an excuse can hang on milliseconds. */
+/**
+ * Whether a run still has more than every baseline run when excused writes are included. Whether a write is excused can
+ * depend on milliseconds.
+ */
 export function exceedsInFull(run: CountedRun, usual: readonly CountedRun[]): boolean {
   return usual.every((other) => fullCount(other, run) < fullCount(run, run));
 }
@@ -34,12 +41,15 @@ export function countsOfReport(example: Fact, run: CountedRun, usual: readonly C
   const surplus = groupCounts.actual - groupCounts.expected;
   const usualNames = new Set(usual.flatMap(({ counted }) => counted.map(({ name }) => name)));
   const names = run.counted.flatMap(({ name = "" }) => (usualNames.has(name) ? [] : name));
-  // If one object has taken the place of another, the counts of the type show nothing.
+  // If one object took another's place, the totals for the type would hide the difference.
   const isTelling = Math.sign(typeCounts.actual - typeCounts.expected) === Math.sign(surplus);
   return { ...(isTelling ? typeCounts : groupCounts), extraNames: names.length <= surplus ? names : [] };
 }
 
-/** Adds the excused writes only of objects that count in the `deviating` run: `*` also matches unrelated ones. */
+/**
+ * Includes excused writes, but only for objects that count in the `deviating` run, because `*` also matches unrelated
+ * ones.
+ */
 function fullCount({ counted, excused }: CountedRun, deviating: CountedRun): number {
   const names = new Set(deviating.counted.map(({ name }) => name));
   return counted.length + excused.filter(({ name, field }) => field === undefined && names.has(name)).length;

@@ -1,4 +1,8 @@
-// Decides when a trial proves nothing, and says why: without any delay, the program crashes, is blocked, or acts at random.
+// Decides when a trial proves nothing, and tells the user what to fix.
+//
+// Suppose that the user forgot a CRD, so the API server rejects every child that the controller tries to create. All
+// runs would look the same, and "no race found" would be misleading. The same goes for a program that crashes or acts
+// randomly without any delay. A problem in a delayed run is different, because it may be the race itself.
 import { formatDuration, StalewatchError } from "../../../library/base/index.ts";
 import { Baseline } from "./baseline.ts";
 import { MAX_CREATES, type RunProblem } from "../play/limits.ts";
@@ -33,7 +37,7 @@ interface SceneSoFar {
 
 const GET_ASSETS = "use a real API server: export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
 const USE_KUBECONFIG = "make it read the KUBECONFIG variable, or pass {kubeconfig} in an argument";
-/** A program that asks this often for a missing path is not just probing for it. */
+/** After this many requests for a missing path, we assume that the program needs it, and isn't just probing for it. */
 const RETRIES = 3;
 
 /** Returns why the runs of a scene cannot prove anything, or undefined while they can continue. */
@@ -45,17 +49,17 @@ export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
   if (last.problem && (isFailedStart(last) || last.plan.purpose !== "delayed"))
     return problemError(last.problem, last, hasConnected);
   const [first, second] = undelayed;
-  const blocked = first && second && blockedError(first, second);
+  const blocked = first && second && diagnoseBlock(first, second);
   const baseline = undelayed.filter(({ plan }) => plan.purpose === "baseline");
-  return blocked ?? (isComplete ? chanceError(baseline) : undefined);
+  return blocked ?? (isComplete ? diagnoseRandomness(baseline) : undefined);
 }
 
 function lackError(what: string, { log }: RunRecord): InconclusiveError {
   return new MissingFeatureError(`the controller needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
 }
 
-/** Returns an error if the same missing path or rejected create has blocked the program in both runs, so that its work was not tried. */
-function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | undefined {
+/** Returns an error if the same missing path or rejected create blocked the program in both runs. */
+function diagnoseBlock(first: RunRecord, second: RunRecord): InconclusiveError | undefined {
   const inBoth = (find: (run: RunRecord) => readonly FailedRequest[]): FailedRequest | undefined =>
     find(second).find(({ subject }) => find(first).some((other) => other.subject === subject));
   const path = inBoth(missingPaths);
@@ -74,21 +78,24 @@ function missingPaths(run: RunRecord): readonly FailedRequest[] {
   return missing.filter(({ count }) => count >= RETRIES || !hasCreated(run));
 }
 
-/** Returns the creates that never succeeded. One of an unserved type only probes for it, unless the program creates nothing else. */
+/**
+ * Returns the creates that never succeeded. We treat a create of an unserved type as a harmless probe, unless the
+ * program created nothing at all.
+ */
 function blockedCreates(run: RunRecord): readonly FailedRequest[] {
-  // Server-side apply does not tell a create from a change until it succeeds.
+  // A server-side apply only turns out to be a create or an update once it succeeds.
   const hasSucceeded = ({ subject, request }: FailedRequest): boolean =>
     run.writes
       .filter(({ actor, resource }) => actor === "program" && resource === subject)
       .some(({ verb }) => verb === "created" || (verb === "changed" && request.startsWith("PATCH")));
-  // The writes of Leases are not recorded, and a program without its Lease does nothing else.
+  // Skip Leases, because their writes aren't recorded. A program that never gets its Lease does nothing else anyway.
   const creates = run.refusals.filter(
     ({ isCreate, isOfProxy, subject }) => isCreate && !isOfProxy && !subject.startsWith("leases."),
   );
   return creates.filter((refusal) => !hasSucceeded(refusal) && !(refusal.isUnserved && hasCreated(run)));
 }
 
-function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefined {
+function diagnoseRandomness(baseline: readonly RunRecord[]): InconclusiveError | undefined {
   if (new Baseline(baseline).provesSomething) return undefined;
   const remedy = "use a scenario whose result does not depend on chance or timing";
   const log = baseline.at(-1)?.log ?? [];
@@ -119,7 +126,7 @@ function problemError(problem: RunProblem, run: RunRecord, hasConnected: boolean
   if (problem.kind === "scenario")
     return new InconclusiveError(`the scenario ${problem.text}`, "fix it so that it exits with code 0", problem.log);
   const [message, remedy] = describeProblem(problem, run, hasConnected);
-  // A program that watches has got past a missing object, such as its first Lease.
+  // A program that's waiting for its webhook is already watching, so an earlier 404, as for its Lease, isn't the cause.
   const refusal = run.refusals.findLast(({ status }) => problem.kind !== "webhook" || status !== 404);
   const mayExplain = refusal && problem.kind !== "prolific" && problem.kind !== "restless";
   const refused = mayExplain ? `. Its last rejected request was ${refusal.request} (${refusal.message})` : "";

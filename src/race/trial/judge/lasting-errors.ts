@@ -1,24 +1,30 @@
 // Finds the errors that keep a program from finishing even without a delay.
+//
+// Suppose that an operator creates a database pod, and then logs "connection refused" on every retry, because simulated
+// pods run no containers. The error repeats, and every baseline run logs it after its last useful write, so it counts
+// as lasting. An error that's followed by more progress doesn't.
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
 import { getOrCreate } from "../../../library/base/index.ts";
 import { hasEffect } from "../play/changed-fields.ts";
 import { startOfSamples, programWrites, type RunRecord } from "../play/run-record.ts";
 import type { OutputLine } from "../setup.ts";
 
-/** A healthy program logs these when it has read from its cache. */
+/** Healthy programs log these errors too, whenever their cache is slightly behind. */
 const ORDINARY_ERROR = /the object has been modified|already exists/;
 /** Generated names, and all words with a digit, such as times, UIDs and versions. */
 const VARYING = /-[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b[\da-f]{4,}\b|\b[a-z]*\d\w*/gi;
 
 export interface LoggedError extends OutputLine {
-  /** The same for each repetition. */
+  /** The message without its varying parts, so that repetitions compare equal. */
   readonly shape: string;
 }
 
-/** Each run is assessed again after each later one, and its log may be long. */
+/** Caches each run's errors for as long as its record lives, because all runs are reassessed after every new one. */
 const errorsOfRuns: WeakMap<RunRecord, readonly LoggedError[]> = new WeakMap();
 
-/** Returns the errors that each run has logged after its last progress with the samples, and that a run has repeated. */
+/**
+ * Returns the errors that every run logged after its last progress on the samples, and that at least one run repeated.
+ */
 export function lastingErrorsIn(runs: readonly RunRecord[]): readonly LoggedError[] {
   const lateErrors = runs.map((run) => {
     const progressAt = lastProgressOf(run);
@@ -31,7 +37,7 @@ export function lastingErrorsIn(runs: readonly RunRecord[]): readonly LoggedErro
   );
 }
 
-/** Whether an error has the whole name, and not a longer one that contains it. */
+/** Whether an error mentions exactly this name, rather than a longer one that contains it. */
 export function isNamedIn(errors: readonly OutputLine[], name: string): boolean {
   return errors.some(({ text }) => text.match(/\w+(?:[.-]+\w+)*/g)?.includes(name) === true);
 }

@@ -1,7 +1,12 @@
-// Tells the children that a finalizer guards from those that are always left to the garbage collector.
+// Tells the children that a finalizer is meant to guard from those that are always left to the garbage collector.
+//
+// Suppose that an operator waits for its Job before it removes the finalizer, but never waits for its ConfigMap. The
+// ConfigMap then outlives the owner in every run, so that's by design. Only the Job doing so indicates a race.
 import type { Fact, LeftChild } from "../play/facts/facts.ts";
 
-/** Returns the types of children that outlive their owner in most runs. In fewer, that can be the race itself. */
+/**
+ * Returns the child types that outlive their owner in most runs. If it's only some runs, that may be the race itself.
+ */
 export function usuallyLeft(runs: readonly (readonly Fact[])[]): ReadonlySet<string> {
   const typesOfRuns = runs.map(
     (facts) => new Set(facts.flatMap((fact) => fact.children?.map((child) => typeOfChild(child, fact)) ?? [])),
@@ -17,7 +22,10 @@ export function withoutUsuallyLeft(fact: Fact, types: ReadonlySet<string>): Fact
   return children.length > 0 ? { ...fact, children } : undefined;
 }
 
-/** A finalizer may guard one ConfigMap that has no owner reference, and leave another to the garbage collector. */
+/**
+ * Keeps owned and unowned children apart, because a finalizer may guard an unowned ConfigMap, and leave an owned one to
+ * the garbage collector.
+ */
 function typeOfChild({ resource, isOwned }: LeftChild, owner: Fact): string {
   return `${isOwned ? "" : "unowned "}${resource} of ${owner.resource}`;
 }

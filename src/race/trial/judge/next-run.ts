@@ -1,5 +1,9 @@
-// Works out what the recorded runs of a trial show so far, and which run comes next. It keeps no state: all follows from the records.
-// The order is the baseline, then late events for each type, then the other kinds of lateness and the further scenes.
+// Works out what a trial has shown so far, and which run comes next. It keeps no state: after each run, everything is
+// derived again from the records.
+//
+// For an operator that watches its own type and Jobs, a trial starts with two baseline runs. Then it delays the events
+// of each type in turn, with extra runs whenever suspects.ts wants to confirm a deviation. The other kinds of lateness
+// and the additional scenes come last, and skip any type that already has a race.
 import { Baseline } from "./baseline.ts";
 import { InconclusiveError, noProofError } from "./inconclusive.ts";
 import { type DelayResult, evaluateDelay } from "./suspects.ts";
@@ -31,7 +35,7 @@ export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" 
 /** What the runs of one scene show. */
 export interface SceneStatus {
   readonly scene: Scene;
-  /** The complete runs without a delay, the controls too. */
+  /** The completed runs without a delay, including the controls. */
   readonly undelayed: readonly RunRecord[];
   readonly baseline: Baseline;
   readonly types: TypeSelection;
@@ -52,7 +56,10 @@ export interface TrialAssessment {
   readonly error: InconclusiveError | undefined;
 }
 
-/** How many starts may fail in a row. A program that has never started is more likely broken than slow. */
+/**
+ * How many failed starts in a row end the trial. A program that has never started gets fewer, because it's more likely
+ * broken than slow.
+ */
 const STARTS = { first: 2, later: 3 };
 
 export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAssessment {
@@ -63,13 +70,16 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   for (const type of triesLate ? first.types.changed : [])
     evaluations.push(evaluateAttempt(["late", type], { ...first, evaluations }, runs, rules));
   const scenes = withFurtherAttempts({ ...first, evaluations }, runs, rules);
-  // A further scene may fail, but a program that no longer starts ends the trial.
+  // An additional scene may fail without ending the trial, unless the program no longer starts at all.
   const last = runs.at(-1);
   const lastScene = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
   return { scenes, error: first.error ?? lastScene?.error };
 }
 
-/** Whether further scenes and kinds of lateness are skipped: runs wait for a timer of the program, and the user has not narrowed them. */
+/**
+ * Whether to skip the additional scenes and kinds of lateness, because every run has to wait for one of the program's
+ * timers. They're still tried if the user narrowed the trial down.
+ */
 export function isTooSlowForMore(
   { undelayed }: SceneStatus,
   { resource, latenesses = LATENESSES }: TrialRules,
@@ -104,7 +114,7 @@ function withFurtherAttempts(
     const evaluations = [...scene.evaluations];
     for (const attempt of attempts) {
       const [, type] = attempt;
-      // One race of a type would show in each of its other runs too.
+      // Once a type has a race, it would show up again in every other attempt for that type.
       if (racy.has(type)) continue;
       const evaluation = evaluateAttempt(attempt, { ...scene, evaluations }, runs, rules);
       if (evaluation.state === "race") racy.add(type);
@@ -116,13 +126,13 @@ function withFurtherAttempts(
       leftOut: ranked.filter((attempt) => !attempts.includes(attempt) && !racy.has(attempt[1])),
     };
   };
-  // A scene can show nothing new if each of its types has a race.
+  // A scene that hasn't started yet is only worth playing if one of its types has no race so far.
   const isNeeded = (scene: SceneStatus, types: readonly string[]): boolean =>
     scene.undelayed.length > 0 || types.some((type) => !racy.has(type));
 
   const { changed, unchanged } = main.types;
   const competitions = rules.startScenario ? [] : assessCompetitions(child, runs, rules);
-  // The competition includes the samples, so these need no runs of their own with the other kinds of lateness.
+  // The competition scene applies the samples too, so the first scene can leave the other kinds of lateness to it.
   const competes = competitions.some(({ error }) => !error);
   const scenes: [SceneStatus, ...SceneStatus[]] = [extend(main, competes ? [] : others)];
   const ending = assessBaseline({ name: "ending-pods" }, runs, rules);
@@ -151,7 +161,10 @@ export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan 
   return undefined;
 }
 
-/** Estimates how many runs remain if no difference needs a repetition. Zero until the first baseline shows which types to delay. */
+/**
+ * Estimates the remaining runs, assuming that nothing has to be repeated. Returns zero until the first baseline shows
+ * which types to delay.
+ */
 export function runsLeft({ scenes }: TrialAssessment): number {
   if (needsBaselineRun(scenes[0].undelayed)) return 0;
   const counts = scenes.map(({ undelayed, evaluations, attemptsAhead = 0, error }) => {
@@ -161,7 +174,10 @@ export function runsLeft({ scenes }: TrialAssessment): number {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-/** Assesses the scene `competition`, which raises the generation of samples. If the program fails with that, adds the scene without it. */
+/**
+ * Assesses the competition scene, which increments the samples' generation by adding a field. If the program can't cope
+ * with that field, this also returns a variant of the scene without it.
+ */
 function assessCompetitions(
   child: string | undefined,
   runs: readonly RunRecord[],
@@ -193,7 +209,10 @@ function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: T
   return { scene, undelayed, baseline, types, evaluations: [], leftOut: [], error };
 }
 
-/** Returns the complete runs of the first scene without a delay, also one that has only listened. They show how far the program gets. */
+/**
+ * Returns the first scene's completed baseline runs, which show how far the program gets. Unlike `undelayed`, this
+ * includes a run that was set aside because the program resumed after a pause.
+ */
 export function firstBaselineRuns(runs: readonly RunRecord[]): readonly RunRecord[] {
   return runs.filter(({ plan, problem }) => plan.scene.name === "samples" && plan.purpose === "baseline" && !problem);
 }
@@ -217,7 +236,7 @@ function racyTypes({ evaluations }: SceneStatus): readonly string[] {
   return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
 }
 
-/** Whether the baseline needs another run. It has two, and a third if these disagree, to show which result is the usual one. */
+/** A baseline needs two runs, and a third to break the tie if they disagree. */
 export function needsBaselineRun(undelayed: readonly RunRecord[]): boolean {
   return undelayed.length < 2 || (undelayed.length === 2 && new Baseline(undelayed).unstable.length > 0);
 }

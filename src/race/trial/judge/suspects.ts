@@ -1,6 +1,14 @@
-// Decides whether one delay causes a race, or which run is needed to know. One run proves nothing, because correct programs vary too:
-// a deviation must repeat in further delayed runs, and hold against controls. Those without a delay rule out chance and timers.
-// The slow control rules out a state that only shows how long something took.
+// Decides whether one delay causes a race, or which run we need next to find out.
+//
+// Suppose that a run with delayed Job events creates a second Job. That alone proves nothing, because correct programs
+// vary too. So we repeat the delayed run, and then play a control without a delay that lasts a little longer, in case a
+// timer creates that Job anyway. It's a race if the repetition shows the extra Job and the control doesn't.
+//
+// A state, such as a missing Ready condition, needs more evidence than an action. It must survive a long wait with the
+// delay lifted, and it mustn't be explained by the slow control, in which everything is equally late.
+//
+// Nothing is remembered here. Controls become part of the baseline, so a control that shows a deviation refutes it or
+// makes it disputed at the next evaluation.
 import { type Baseline, type Deviation, isState } from "./baseline.ts";
 import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS } from "../play/limits.ts";
 import { isStaleWrite } from "../play/late-events.ts";
@@ -21,14 +29,18 @@ export type DelayResult =
   /** No race. `deviations` has what was seen but not confirmed. */
   | ({ readonly state: "cleared" } & DelayEffect);
 
-/** How many delayed runs must have a deviation. It is uncertain if there is a sign that it is chance. */
+/** How many delayed runs must show a deviation. That doubles if there's a sign of chance (see `isUncertain`). */
 const HITS = { action: 2, state: 4, factorIfUncertain: 2 };
-/** How many repetitions may try to wait a state out. They fail if they lack it, or if it comes and goes. */
+/** A state is cleared after more than this many delayed runs, unless it survived the full wait in one of them. */
 const MAX_TRIES = 4;
-/** How many repetitions may lack a state in all. Each of them costs further controls. */
+/** How many repetitions may fail to show a state that survived the first wait, before we clear it. */
 const MAX_MISSES = 6;
+/** Each such miss makes chance more likely, so it adds this many controls. */
 const CONTROLS_PER_MISS = 2;
-/** A timer that has fired at the very end of a delayed run must fire in the control too. */
+/**
+ * A control's steps last longer than the delayed runs' by this time plus the share below, so that a timer that fired at
+ * the very end of a delayed run also fires in the control.
+ */
 const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
 
@@ -41,7 +53,10 @@ interface Suspect {
 
 type PlanOfDelay = Omit<RunPlan, "delay" | "scene">;
 
-/** Evaluates a delay from its `runs` in their order, with the slow controls of its scene. `earlier` has the results of other delays. */
+/**
+ * Evaluates one delay. `runs` has its runs in order, plus the scene's slow controls. `earlier` has the results of the
+ * other delays.
+ */
 export function evaluateDelay(
   delay: Delay,
   runs: readonly RunRecord[],
@@ -66,14 +81,14 @@ export function evaluateDelay(
   const neededHits = ({ deviation }: Suspect): number =>
     (isState(deviation) ? HITS.state : HITS.action) * (isUncertain(deviation, earlier) ? HITS.factorIfUncertain : 1);
   const lackingHits = (suspect: Suspect): number => neededHits(suspect) - suspect.hits.length;
-  // Actions decide if there are any, because states follow from them. The suspect that is closest to its proof leads.
+  // Actions take precedence, because states follow from them. We pursue the suspect that's closest to being proven.
   const actions = suspects.filter(({ deviation }) => !isState(deviation));
   const [lead] = (actions.length > 0 ? actions : suspects).toSorted((a, b) => lackingHits(a) - lackingHits(b));
   const deviations = suspects.map(({ deviation }) => deviation);
   if (!lead || lacksStaleWrite(deviations, first, delay))
     return { state: "cleared", delay, deviations: unexplained(deviationsIn(first), repetitions), run: first };
 
-  const next = runToProve(lead, neededHits(lead), deviations, runs);
+  const next = planNextProof(lead, neededHits(lead), deviations, runs);
   if (next) return open(next);
 
   const witness = lead.hits.findLast(hasWaitedInFull) ?? lead.hits.at(-1) ?? first;
@@ -82,14 +97,18 @@ export function evaluateDelay(
   return { state: "race", delay, deviations: shown, run: witness, shownIn: lead.hits };
 }
 
-/** Returns the run that the proof of a suspect still lacks, if any. That run looks for all of the `deviations`. */
-function runToProve(
+/**
+ * Returns the next run that's needed to prove a suspect, or undefined if it's proven. That run looks for all
+ * `deviations`.
+ */
+function planNextProof(
   { deviation, hits, misses }: Suspect,
   neededHits: number,
   deviations: readonly Deviation[],
   runs: readonly RunRecord[],
 ): PlanOfDelay | undefined {
-  // A correct program may miss a short task, or clean up one that has just ended.
+  // A correct program may miss a short-lived Job or pod, or clean up one that just ended. To rule that out, the
+  // repetition keeps them running until the program has caught up.
   const holdsTasks = deviations.every((one) => isState(one) || one.fact.kind === "deleted");
   const repetition: PlanOfDelay = { purpose: "delayed", suspects: deviations.map(({ key }) => key), holdsTasks };
   if (isState(deviation)) {
@@ -106,28 +125,34 @@ function runToProve(
     leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS),
     awaited: durations.map((_, position) => keysAt(position, deviations)),
   };
-  // A state that a control has shown may come from a timer, and then only long controls show it again.
+  // If a control already showed the state, it may come from a timer, and only a long control would show it again.
   const isShortEnough = isState(deviation) && !deviation.isDisputed;
-  // Each run with a state gets its control before the next, so that a change of the load hits both sides.
+  // For a state, alternate between delayed runs and controls, so that a change in machine load affects both.
   const neededControls = isState(deviation) ? hits.length + CONTROLS_PER_MISS * misses.length : neededHits - 1;
   if (!controls.some((control) => lastsAsLong(control, durations))) return longControl;
   if (controls.length < neededControls) return isShortEnough ? { purpose: "control" } : longControl;
   return hits.length < neededHits ? repetition : undefined;
 }
 
-/** Whether the `slow` control, whose deviations are `shown`, explains a state. It must have waited for the correction of that state. */
+/**
+ * Whether plain slowness explains a state, because the `slow` control waited for it to be corrected and still has it.
+ * `shown` has that control's deviations.
+ */
 function comesFromSlowness(deviation: Deviation, slow: RunRecord, shown: readonly Deviation[]): boolean {
   const { key, fact } = deviation;
   if (!slow.plan.suspects?.includes(key) || !includes(shown, deviation)) return false;
   if (fact.value !== undefined) return true;
-  // After a conflict, the program was stale there too: about the write of another actor.
+  // A conflict means that the program acted on stale data in the slow control too, so that run clears nothing.
   if (slow.conflicts.some(({ refusal }) => refusal === "Conflict")) return false;
-  // Slowness may lead to another status or object, but it is no reason to have none.
+  // Slowness can explain a different status or object, but not a missing one with nothing in its place.
   const alike = shown.filter((other) => other.fact.kind === fact.kind && other.fact.resource === fact.resource);
   return fact.field !== undefined || alike.some(({ actual, expected }) => actual > expected);
 }
 
-/** Whether only values, labels or annotations differ, and the program has written nothing while an event was held. */
+/**
+ * Whether only values, labels or annotations differ, although the program never wrote while an event was held back. A
+ * stale cache can't have caused that.
+ */
 function lacksStaleWrite(deviations: readonly Deviation[], run: RunRecord, { lateness }: Delay): boolean {
   if (lateness === "answers" || !deviations.every(({ fact }) => fact.kind === "value" || fact.kind === "key"))
     return false;
@@ -144,8 +169,8 @@ function includes(deviations: readonly Deviation[], { key }: Deviation): boolean
 }
 
 /**
- * Whether the `delayed` runs clear a suspect. Some races show in only every second run, and a state that has lasted through the wait may
- * be rarer still. One correction clears a state.
+ * Whether the `delayed` runs clear a suspect. An undisputed action may be missing once, because some races only show in
+ * every other run. A state that survived the first wait may be rarer still, but one late correction clears it.
  */
 function isRefuted({ deviation, hits, misses }: Suspect, delayed: readonly RunRecord[]): boolean {
   if (!isState(deviation)) return misses.length > (deviation.isDisputed ? 0 : 1);
@@ -155,7 +180,10 @@ function isRefuted({ deviation, hits, misses }: Suspect, delayed: readonly RunRe
   return misses.length > (mayBeRare ? MAX_MISSES : 0);
 }
 
-/** Whether a run without a delay has the deviation too, or it is an action that has come and gone with another delay. */
+/**
+ * Whether the deviation may be chance: a baseline run has it too, or it's an action that appeared under another delay
+ * and didn't repeat.
+ */
 function isUncertain(deviation: Deviation, earlier: readonly DelayResult[]): boolean {
   const unconfirmed = earlier.flatMap((other) => (other.state === "cleared" ? other.deviations : []));
   return deviation.isDisputed || (!isState(deviation) && includes(unconfirmed, deviation));
@@ -165,7 +193,10 @@ function lastsAsLong({ plan }: RunRecord, durations: readonly number[]): boolean
   return durations.every((ms, step) => (plan.leastDurations?.[step] ?? 0) >= ms);
 }
 
-/** Returns what to report as unconfirmed: not what the baseline has too, nor states that follow from an action or were only late. */
+/**
+ * Returns the deviations to report as unconfirmed. Leaves out those that the baseline has too, and states that follow
+ * from an action or were corrected late.
+ */
 function unexplained(seen: readonly Deviation[], repetitions: readonly RunRecord[]): readonly Deviation[] {
   const wasOnlyLate = repetitions.some(hasCorrectedLate);
   const undisputed = seen.filter(({ isDisputed }) => !isDisputed);
@@ -181,10 +212,13 @@ function hasCorrectedLate({ waitedMs }: RunRecord): boolean {
   return waitedMs > FIRST_PATIENCE_MS && waitedMs < LAST_PATIENCE_MS;
 }
 
-/** Returns how long a step waits, with the delay lifted, for a state to be corrected: after a conflict, a program may retry much later. */
+/**
+ * Returns how long a step should wait, with the delay lifted, for the program to correct a state. After a conflict, its
+ * retry may come much later.
+ */
 export function patienceFor(plan: RunPlan, deviations: readonly Deviation[]): number {
   const suspects = deviations.filter(({ key }) => plan.suspects?.includes(key) ?? true);
-  // A write too many cannot be undone by waiting.
+  // Waiting can't undo an extra write.
   if (deviations.length === 0 || !suspects.every(isState)) return 0;
   return plan.isPatient && suspects.length > 0 ? LAST_PATIENCE_MS : FIRST_PATIENCE_MS;
 }

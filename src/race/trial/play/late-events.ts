@@ -1,4 +1,7 @@
-// Relates the writes of a run to its watch events: what the program had not yet seen when it wrote.
+// Works out what the program hadn't seen yet when it sent a write.
+//
+// Suppose that it creates a Job at 0 s, the event is held back until 2 s, and it creates another Job at 0.3 s. The
+// first Job's event is then "unseen" by the second write, which is the evidence that the report shows.
 import type { RunEvent, RunWrite } from "./recorder.ts";
 import { startOfSamples, type RunRecord } from "./run-record.ts";
 
@@ -7,9 +10,12 @@ export function isStaleWrite(write: RunWrite, run: RunRecord): boolean {
   return write.actor === "program" && unseenBy(write, run).length > 0;
 }
 
-/** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
+/**
+ * Returns the changes that were still held back when the write was sent. Each appears once, even if several watches
+ * carry it.
+ */
 export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
-  // A change before the samples, as of the pod of the installation, is not a cause.
+  // Ignore changes from before the samples, such as the installation's own pod starting.
   const from = startOfSamples(run);
   const events = run.events.filter((event) => event.arrivedAt >= from || writeBehind(event, run));
   const isOwnResult = ({ uid, version, arrivedAt }: RunEvent): boolean =>
@@ -20,7 +26,7 @@ export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
   return [...new Map(unseen.map((event) => [event.version, event])).values()];
 }
 
-/** Returns the changes of its object that the program has got before the late response to a write. */
+/** Returns the events for the written object that reached the program before the write's delayed response did. */
 export function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
   const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
   const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
@@ -35,7 +41,7 @@ export function lateEventOf(write: RunWrite, run: RunRecord): RunEvent | undefin
   return run.events.find((event) => isLate(event) && writeBehind(event, run) === write);
 }
 
-/** Returns the write that has caused a watch event, or undefined for a change by the cluster. */
+/** Returns the write that caused a watch event, or undefined if the cluster made the change. */
 export function writeBehind(event: RunEvent, { writes }: RunRecord): RunWrite | undefined {
   const isSame = ({ verb, version }: RunWrite): boolean =>
     version === event.version || (verb === "deleted" && event.verb === "deleted");

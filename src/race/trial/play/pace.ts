@@ -1,3 +1,8 @@
+// Decides when a program has started, and when it has finished reacting to a step.
+//
+// We can't see reconciles from outside, so we wait for silence instead. Suppose that the program creates a Job while
+// Job events are delayed by 2 s. It can't react before it sees that Job, so the quiet time only starts 2 s after the
+// write. Only objects that this run has written or simulated count as activity. Each run has its own pacer.
 import { sleep } from "../../../library/base/index.ts";
 import { MAX_CREATES, NO_REQUEST_MS, RunProblemError, slownessAfter, START_MS, STEP_MS } from "./limits.ts";
 import type { Mirror } from "../cluster/mirror.ts";
@@ -8,14 +13,14 @@ import { isFromSimulation } from "../simulation/index.ts";
 import { workDoneOn } from "./work.ts";
 
 export const POLL_MS = 200;
-/** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
+/** If the writes haven't stopped after this long, or 20 times the delay if that's longer, we lift the delay. */
 const LIFT_AFTER_MS = 20_000;
-/** The program has started when it has begun no further watch for this long. */
+/** Startup is complete once the program has gone this long without watching a new type. */
 const WATCHES_MS = 1_000;
 
-/** How the program has continued its work after its writes had stopped. */
+/** Whether the program resumed its work after its writes had stopped, as it does after a `RequeueAfter`. */
 export interface Pauses {
-  /** Zero if it has not continued. */
+  /** The longest pause after which it resumed, or zero if it never did. */
   readonly longestMs: number;
   /** Whether it has stopped for good. */
   readonly haveEnded: boolean;
@@ -26,14 +31,17 @@ export class RunPacer {
   program: StartedProgram | undefined;
   /** The time from the start of the program to its first watch. */
   startMs = 0;
-  /** The factor for the time limits, and for the quiet time: how long nothing must change for a step to end. */
+  /**
+   * Stretches the time limits on a slow machine, and also the quiet time, which is how long nothing must change for a
+   * step to end.
+   */
   slowness: number;
   readonly #setup: TrialSetup;
   readonly #mirror: Mirror;
   readonly #recorder: RunRecorder;
-  /** The time at which the program sees the latest change, with the delay included. */
+  /** When the program gets to see the latest change, including the delay. */
   #activeUntil = 0;
-  /** The same for the latest change that is more than a heartbeat. */
+  /** Like `#activeUntil`, but ignores changes that look like a heartbeat (see work.ts). */
   #workedUntil = 0;
 
   /** The signal of `setup` must abort at the end of the run. */
@@ -57,7 +65,7 @@ export class RunPacer {
       written.add(uid);
       this.#noteChange(resource);
       this.#noteWork(resource);
-      // The mirror may have been faster than the response.
+      // The mirror may have seen the object before the response arrived.
       const entry = mirror.entries.get(uid);
       if (entry) work.set(uid, workDoneOn(entry));
     });
@@ -70,7 +78,7 @@ export class RunPacer {
   /** Waits until the program has opened its watches and serves its webhooks. Each further `attempt` to start it gets more time. */
   async awaitStart(attempt: number): Promise<void> {
     const factor = this.slowness * attempt;
-    // A program that is started again has lost its watches.
+    // If the program restarts meanwhile, it loses its watches, and we have to wait again.
     do await this.#awaitProcess(factor);
     while (this.#recorder.watched.size === 0);
     this.program?.stopRestarts?.();
@@ -87,21 +95,25 @@ export class RunPacer {
     this.startMs = this.now() - startedAt;
     this.slowness = Math.max(this.slowness, slownessAfter(this.startMs));
     await this.#awaitWebhooks(factor * START_MS);
-    // A watch that starts with the list is late too. Runs without a delay wait as long, so that timers are at the same point.
+    // A watch that streams the initial list is delayed too. Runs without a delay wait just as long, so that the
+    // program's timers are at the same point in every run.
     const waitMs = Math.max(this.slowness * WATCHES_MS, this.#setup.delayMs);
     await this.until(() => this.now() - recorder.lastWatchAt >= waitMs, START_MS + waitMs);
     // It may have registered a webhook meanwhile.
     await this.#awaitWebhooks(factor * START_MS);
   }
 
-  /** Waits until the writes stop, and lifts the delay if they do not: what is wrong only while events are late is not a race. */
+  /**
+   * Waits until the writes stop, and lifts the delay if they don't. A problem that only lasts while events are late
+   * isn't a race.
+   */
   async settle(notBefore = 0): Promise<void> {
     const { settleMs } = this.#setup;
     if (await this.awaitQuiet(notBefore)) return;
     const wasLifted = this.#recorder.isDelayLifted;
     this.#recorder.isDelayLifted = true;
     const limitMs = this.slowness * STEP_MS + (settleMs ?? 0);
-    // The longer quiet time of a slow machine must not make a timer look like endless work.
+    // Use the normal quiet time here. With the longer one for slow machines, a timer could look like endless work.
     if (!(await this.until(() => this.#isQuietFor(settleMs ?? DEFAULT_SETTLE_MS), limitMs)))
       throw new RunProblemError({ kind: "restless", limitMs });
     this.#recorder.isDelayLifted = wasLifted;
@@ -116,7 +128,10 @@ export class RunPacer {
     return this.until(() => this.now() >= earliestEnd && this.#isQuietFor(quietMs), limitMs);
   }
 
-  /** Waits until the program has done no work for `pauseMs`, and settles after each further piece. Gives up after `limitMs`. */
+  /**
+   * Waits until the program has done no work for `pauseMs`, settling each time that it resumes. Gives up after
+   * `limitMs`.
+   */
   async outlastPauses(pauseMs: number, limitMs: number, onPause: () => void): Promise<Pauses> {
     const deadline = this.now() + limitMs;
     let longestMs = 0;

@@ -1,3 +1,9 @@
+// Sits between the program and the API server for one run: it records the traffic, and applies the run's delay.
+//
+// Suppose that Job events are delayed by 2 s, and the program creates a Job. We record when it sent the write, when the
+// event arrived here, and when the program got it. From those times, late-events.ts can tell that a second create was
+// sent while the cache still lacked the first Job. The scenario's requests are recorded too, but never delayed. Each
+// run has its own recorder.
 import {
   type Clock,
   type ExchangeRequest,
@@ -32,7 +38,7 @@ export interface RunWrite {
   readonly uid: string;
   /** Unknown for most deletions. */
   readonly version: string | undefined;
-  /** What a change has changed, such as `status.phase`. Known only in the record of a run. */
+  /** The fields that an update changed, such as `status.phase`. Only filled in once the run has ended. */
   readonly fields?: readonly string[];
   readonly sentAt: number;
   readonly respondedAt: number;
@@ -46,7 +52,7 @@ export interface RunEvent extends Pick<RunWrite, "verb" | "resource" | "name" | 
   readonly deliveredAt: number;
 }
 
-/** The types whose writes are not recorded, because each program writes them in its own rhythm. */
+/** We don't record writes to these types, because programs send them on their own schedule. */
 const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
 /** The subresources whose writes are recorded. Others, such as `token` and `eviction`, do not respond with the object. */
 const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
@@ -69,7 +75,7 @@ export class RunRecorder {
   readonly watchedNamespaces: Map<string, Set<string>> = new Map();
   /** The headers of the program's first request. */
   headers: ExchangeRequest["headers"] | undefined;
-  /** When the program last began to watch a further type. */
+  /** When the program last started watching a new type. */
   lastWatchAt = 0;
   writesInProgress = 0;
   /** Suspends the delay while it is true, so that the late watches catch up. */
@@ -96,7 +102,7 @@ export class RunRecorder {
     this.#listeners.push(listener);
   }
 
-  /** Resets the flags of `watched`, because the events until now have only synced the program's caches. */
+  /** Resets the flags in `watched`, because the events so far only filled the program's caches. */
   noteChangesFromNow(): void {
     for (const resource of this.watched.keys()) this.watched.set(resource, false);
   }
@@ -113,7 +119,7 @@ export class RunRecorder {
   async #exchange(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
     if (actor !== "program") return await this.#pass(actor, original);
     this.headers ??= original.headers;
-    // The trial must be able to read why a write is refused.
+    // Ask for JSON, so that we can read why a write was rejected.
     const request = original.method === "GET" ? original : inJson(original);
     const response = await this.#pass(actor, request);
     if (response.status < 400) return response;
@@ -161,7 +167,7 @@ export class RunRecorder {
   }
 
   async #write(actor: Actor, request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
-    // The run is over, and the program must not fill the cluster until it is stopped.
+    // The run is about to be aborted. Block further writes, so that the program doesn't fill the cluster meanwhile.
     if (actor === "program" && this.creates >= MAX_CREATES) await whenAborted(this.#signal);
     this.#signal.throwIfAborted();
     const sentAt = this.#clock.monotonic();
@@ -213,7 +219,10 @@ function subjectsOf(body: Json): readonly Pick<RunWrite, "name" | "uid" | "versi
   return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
 }
 
-/** Makes a request accept only uncompressed JSON, keeping parameters as for metadata only. Clients decode by Content-Type, so they cope. */
+/**
+ * Makes a request accept only uncompressed JSON, but keeps parameters such as the one for metadata-only responses.
+ * Clients don't mind, because they decode by Content-Type.
+ */
 export function inJson(request: ExchangeRequest): ExchangeRequest {
   const accept = request.headers["accept"]?.replaceAll(
     /application\/(?:vnd\.kubernetes\.protobuf|cbor(?:-seq)?)/g,

@@ -2,17 +2,17 @@ import type { ExchangeRequest, Json } from "../../../library/base/index.ts";
 import { fieldsAt, statusMessage } from "../cluster/api.ts";
 import { parsePath, typeName } from "../cluster/paths.ts";
 
-/** The requests of the program that have failed with the same method, subject and status. */
+/** A group of the program's failed requests that share a method, subject and status. */
 export interface FailedRequest {
   /** The method and the path of the last one. */
   readonly request: string;
-  /** What was requested, in the same words in each run: the resource type with its subresource, or else the path. */
+  /** What was requested, worded the same in every run: the resource type and subresource, or else the path. */
   readonly subject: string;
   readonly status: number;
   readonly message: string;
   readonly count: number;
   readonly isCreate: boolean;
-  /** Whether the API server does not know the path, which is not the same as a missing object. */
+  /** Whether the API server doesn't serve the path at all, as opposed to not finding an object. */
   readonly isUnserved: boolean;
   /** Whether the request is for the objects of a type, or for its discovery. */
   readonly isForType: boolean;
@@ -28,7 +28,10 @@ type RefusedRequest = Pick<ExchangeRequest, "method" | "path" | "headers">;
 /** Conflicts, duplicates, expired watches and throttling are part of a healthy run. */
 const ORDINARY: ReadonlySet<number> = new Set([409, 410, 429]);
 
-/** Collects the failed requests of the program in one run. They explain why it is stuck, or which of its work was not tried. */
+/**
+ * Collects the program's failed requests for one run. They explain why it's stuck, or which of its work wasn't tried.
+ * For example, 40 rejected attempts to create a Certificate become one entry with a count of 40.
+ */
 export class FailedRequests {
   readonly #refusals: Map<string, FailedRequest> = new Map();
 
@@ -40,7 +43,7 @@ export class FailedRequests {
   /** Records a failure, unless healthy runs have it too. `response` is the Status, or empty if that is not in JSON. */
   add(request: RefusedRequest, status: number, response: Json): void {
     const path = parsePath(request.path);
-    // A program works on without its Events, and a dry run only asks.
+    // A program carries on without its Events, and a dry run changes nothing.
     if (ORDINARY.has(status) || path?.resource === "events" || path?.query.has("dryRun")) return;
     const refusal = describeRefusal(request, status, response);
     const key = `${request.method} ${refusal.subject} ${status}`;

@@ -1,3 +1,10 @@
+// Plays one run: starts the program in a clean cluster, steps through the scenario, and returns the record.
+//
+// Suppose that a step applies a sample. We wait until the program's writes stop, and compare the objects with the
+// baseline. If the sample isn't Ready although it should be, we lift the delay and give the program time to correct
+// that. Only then do we record the step's state, because a problem that heals by itself isn't a race.
+//
+// A run's state ends with it. What later runs need to know reaches them through `RunConditions`.
 import { formatDuration } from "../../../library/base/index.ts";
 import { Api } from "../cluster/api.ts";
 import { type RunFacts, sampleStates, type Fact, type RunState, type RunStep } from "./facts/facts.ts";
@@ -34,7 +41,9 @@ export interface RunConditions {
   readonly slowness: number;
   /** Which attempt to start the program this is: 1, plus the failed starts directly before this run. */
   readonly attempt: number;
-  /** Whether to wait for the program's first create, which may come on a timer. False once a run has waited for it without success. */
+  /**
+   * Whether to wait for the program's first create, which a timer may trigger. False if the first run waited in vain.
+   */
   readonly awaitsCreate: boolean;
   /** Whether to listen after the samples for work that follows a pause. */
   readonly listens: boolean;
@@ -44,16 +53,24 @@ export interface RunConditions {
   readonly patienceFor: (outcome: RunFacts) => number;
   /** Returns the keys of the deviations of this outcome from the baseline. */
   readonly deviationsIn: (outcome: RunFacts) => readonly string[];
-  /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
+  /**
+   * The workload types that the program manages itself, which therefore get no simulated pods. All runs add to this
+   * set.
+   */
   readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
-  /** Gets what there is of a run that ends with an error, or is interrupted. */
+  /** Receives the partial record of a run that throws or is interrupted. */
   readonly onBreak: (run: RunRecord) => void;
 }
 
-/** How much of the quiet time must have passed for a task that is held to end. So the program sees pods end before a Job does. */
+/**
+ * With `holdsTasks`, a pod or Job only ends after this share of the quiet time. Pods get the smaller share, so that the
+ * program sees them end before their Job does.
+ */
 const QUIET_SHARES: Readonly<Record<SimulatedTask, number>> = { pod: 0.35, job: 0.65 };
-/** Some programs take long from their first watch to their first reconcile. */
+/**
+ * How long to wait for the first write, because some programs are slow to get from their first watch to a reconcile.
+ */
 const FIRST_WRITE_MS = 15_000;
 
 /** Starts the program in a clean cluster or namespace, plays the scenario once, and returns the record. A step ends when writes stop. */
@@ -63,7 +80,10 @@ export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunC
   return await run.play();
 }
 
-/** Small programs for the embedded API server often take each ConfigMap for a sample, so its namespaces stay empty. */
+/**
+ * Whether to add the objects that a real namespace has by default. We don't on the embedded API server, because small
+ * programs written for it often treat every ConfigMap as a sample.
+ */
 function getsDefaults({ isShared, lacks }: TrialCluster): boolean {
   return !isShared && lacks === undefined;
 }
@@ -88,7 +108,7 @@ class TrialRun implements Disposable {
   #namespaceAdvice: string | undefined;
   #waitedMs = 0;
   #hasWaitedForTimer = false;
-  /** The longest wait that has not corrected a state. Later steps do not wait that long again. */
+  /** The longest wait in this run that didn't lead to a correction. Later steps don't repeat such a wait. */
   #waitedInVainMs = 0;
 
   constructor(trialSetup: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
@@ -141,7 +161,7 @@ class TrialRun implements Disposable {
     };
     await using program = await this.#setup.startProgram(access, { api: this.#api, mirror: this.#mirror });
     this.#pace.program = program;
-    // A program may wait for its requests before it ends.
+    // Abort the requests before we stop the program, because it may wait for them before it exits.
     using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
     try {
       return this.#record(program, await this.#playToEnd());
@@ -195,7 +215,7 @@ class TrialRun implements Disposable {
       if (error instanceof RunProblemError) return error.problem;
       throw error;
     }
-    // With a delay, the states show what the program has failed to do.
+    // In a delayed run, doing nothing isn't an error. It shows up as a difference in the states.
     const isIdle = !this.#recorder.writes.some(({ actor }) => actor === "program");
     return this.#plan.purpose !== "delayed" && isIdle ? { kind: "idle" } : undefined;
   }
@@ -206,7 +226,7 @@ class TrialRun implements Disposable {
     const changedAt = pace.now();
     await change();
     const firstCreateAt = completesSamples ? await this.#awaitWork() : undefined;
-    // The wait for a timer differs between runs, and must not make the next one longer.
+    // The wait for the program's timer varies, so leave it out of the duration that later runs have to match.
     const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
     await this.#settle(step, startedAt + (this.#plan.leastDurations?.[step.position] ?? 0), completesSamples);
     const listenedMs = completesSamples ? await this.#listen() : 0;
@@ -217,7 +237,10 @@ class TrialRun implements Disposable {
     this.#durations.push(pace.now() - startedAt - listenedMs);
   }
 
-  /** Waits until the program has finished, and until `notBefore`. A control need not wait for that once it shows its suspects. */
+  /**
+   * Waits until the program has finished and `notBefore` has passed. A control may end sooner, once it shows all the
+   * deviations that it's looking for.
+   */
   async #settle(step: RunStep, notBefore: number, completesSamples: boolean): Promise<void> {
     const pace = this.#pace;
     const awaited = this.#plan.awaited?.[step.position] ?? [];
@@ -239,12 +262,12 @@ class TrialRun implements Disposable {
 
   async #outlastPauses(): Promise<void> {
     const { pauseMs } = this.#conditions;
-    // A delay can add further pauses.
+    // Allow twice the usual time, because a delay can add pauses.
     if (pauseMs !== undefined)
       await this.#pace.outlastPauses(pauseMs, 2 * RESUMING_MS, () => this.#scenario.renewTouches());
   }
 
-  /** Returns how long it has listened. */
+  /** Waits in case the program resumes after a pause, and returns how long that took. */
   async #listen(): Promise<number> {
     if (!this.#conditions.listens) return 0;
     const from = this.#pace.now();

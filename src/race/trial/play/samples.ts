@@ -1,3 +1,8 @@
+// Applies the user's manifests during one run, and copies, touches and deletes their objects.
+//
+// Suppose that one file creates a Database, and a later file has the same object with more replicas. We remember the
+// first draft, so that the second becomes a merge patch, as with `kubectl apply`. If a sample matches a built-in object
+// that already exists, such as the operator's own ConfigMap, we change it but never delete it.
 import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../../library/base/index.ts";
 import { isOfKubernetes } from "../../../library/kube/index.ts";
 import {
@@ -26,12 +31,17 @@ export type Deletable = Pick<AppliedObject, "path"> & { readonly type: ApiType }
 /** The statuses with which admission denies a request. */
 const REFUSALS: readonly number[] = [400, 403, 409, 422];
 const TOUCH_ANNOTATION = "stalewatch.dev/touched";
-/** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
+/**
+ * A meaningless optional field next to `spec`, which the trial adds to every CRD so that it can increment the
+ * generation.
+ */
 export const GENERATION_FIELD = "stalewatchTouch";
 
 /** The fields that the trial changes to trigger a reconcile. */
 export const TOUCH_FIELDS: readonly string[] = [`metadata.annotations.${TOUCH_ANNOTATION}`, GENERATION_FIELD];
-/** A field with such a name refers to something that exists without the sample. */
+/**
+ * Fields with such names refer to something that exists independently of the sample, so a copy must keep their values.
+ */
 const FOREIGN_FIELD = /(?:image|namespace|serviceAccount|class)(?:name)?$/i;
 
 /** Applies, copies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
@@ -42,7 +52,7 @@ export class Samples {
   readonly #installed: readonly Json[];
   /** By `sampleKey`. */
   readonly #applied: Map<string, AppliedObject> = new Map();
-  /** The last drafts of objects that the samples have only changed, by `sampleKey`. They are not deleted. */
+  /** The last drafts of existing objects that a sample only changed, by `sampleKey`. We never delete these. */
   readonly #changed: Map<string, Json> = new Map();
   #touches = 0;
 
@@ -72,21 +82,27 @@ export class Samples {
     return this.applied.filter(({ type }) => !isOfKubernetes(type.group));
   }
 
-  /** Changes an annotation of each object. The value differs between runs, so that nothing that follows from it is compared. */
+  /**
+   * Changes an annotation on each object. The value differs between runs, so that anything derived from it counts as
+   * random and isn't compared.
+   */
   async touch(run: number): Promise<void> {
     const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: `${run}.${++this.#touches}` } } };
     const owners = this.applied.filter(({ type }) => type.kind !== "Namespace");
-    // The program may have deleted it, and a policy may forbid the change.
+    // Ignore failures: the program may have deleted the object, or a policy may forbid the change.
     await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
   }
 
-  /** Triggers a reconcile even in a program that ignores changes of metadata. Returns whether the object has kept the added field. */
+  /**
+   * Triggers a reconcile even in a program that ignores metadata changes. Returns whether the API server kept the added
+   * field.
+   */
   async raiseGeneration({ path }: AppliedObject): Promise<boolean> {
     const { body } = await this.#api.send("PATCH", path, { [GENERATION_FIELD]: ++this.#touches });
     return GENERATION_FIELD in body;
   }
 
-  /** Creates a second object with the suffix after its name, also where its content repeats that name. */
+  /** Creates a copy with the suffix appended to its name, and to any value that repeats that name. */
   async copy({ type, draft }: AppliedObject, suffix: string): Promise<AppliedObject | { readonly refusal: string }> {
     const metadata = fieldsAt(draft, "metadata");
     const { name } = metadata as { name?: string };
@@ -95,13 +111,14 @@ export class Samples {
     const namesakes = this.applied.filter((other) => fieldsAt(other.draft, "metadata")["name"] === name);
     const renamed = name && namesakes.length === 1 ? withValueReplaced(plain, name, `${name}${suffix}`) : plain;
     const copy = await this.#create(type, renamed);
-    // The name may also be one of a few words that a field allows.
+    // The name may also happen to be an enum value, so if the renamed copy is rejected, try again with the original
+    // values.
     return "refusal" in copy && JSON.stringify(renamed) !== JSON.stringify(plain)
       ? await this.#create(type, plain)
       : copy;
   }
 
-  /** Creates an object that was removed, as it was last applied. Returns why that has failed, if it has. */
+  /** Recreates a removed object as it was last applied. Returns the reason if that fails. */
   async createAgain({ type, draft }: AppliedObject): Promise<string | undefined> {
     const again = await this.#create(type, draft);
     if ("refusal" in again) return `it was rejected: ${again.refusal}`;
@@ -193,7 +210,10 @@ function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): A
   return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
 }
 
-/** A sample often repeats its name, as that of a child or in a selector. A copy that keeps it would fight with its original. */
+/**
+ * Replaces every value that equals `old`. A sample often repeats its own name, in a selector or as a child's name, and
+ * a copy that kept it would fight with the original.
+ */
 function withValueReplaced(record: Json, old: string, value: string): Json {
   const replaceIn = (item: unknown): unknown => {
     if (Array.isArray(item)) return item.map(replaceIn);
@@ -216,7 +236,7 @@ function mergePatch(before: Json, after: Json): Json {
   return Object.fromEntries(entries) as Json;
 }
 
-/** A large integer of a manifest is an object too, of `JSON.rawJSON`. */
+/** Whether the value is a real JSON object. Large integers in a manifest are objects too, created by `JSON.rawJSON`. */
 function hasFields(value: unknown): value is Json {
   return isRecord(value) && JSON.stringify(value).startsWith("{");
 }

@@ -1,5 +1,11 @@
-// Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
-// or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
+// Makes the changes that a run consists of, identically with and without a delay: it applies the samples, runs the
+// user's script or disturbs the program, and deletes the samples.
+//
+// Most races need a second reconcile while the cache still lacks the first one's write. So when the program creates a
+// Job, we wait 200 ms and then "touch" the samples, by changing an annotation. A healthy cache has the Job by then. A
+// delayed one doesn't, and a racy program creates the Job again.
+//
+// Each run has its own Scenario. Its write listeners are never removed, so each one checks whether it still applies.
 import { compareText, pause, sleep } from "../../../library/base/index.ts";
 import type { NotTried } from "../result.ts";
 import { BRIEF_SUFFIX, COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
@@ -23,17 +29,26 @@ export interface RunParts {
   readonly recorder: RunRecorder;
   readonly samples: Samples;
   readonly pace: RunPacer;
-  /** Makes the change, waits for its effects, and notes the state. After a change that `completesSamples`, the program must have work. */
+  /**
+   * Makes the change, waits for its effects, and records the state. If it `completesSamples`, the program is expected
+   * to act.
+   */
   readonly step: (name: string, change: () => Promise<void>, completesSamples: boolean) => Promise<void>;
 }
 
-/** The time from a write to the touch. A cache that is not delayed has the write by then. */
+/** How long after a write we touch the samples. A cache that isn't delayed has the write by then. */
 const TOUCH_MS = 200;
-/** When a new sample is touched, as a share of the delay: a late program has not seen it yet, and a punctual one is done with it. */
+/**
+ * When to touch a new sample, as a share of the delay. By then, a delayed program hasn't seen the sample yet, and one
+ * without a delay has finished with it.
+ */
 const EARLY_SHARE = 0.8;
 /** The limit per step, because a program may react to each touch with a new object. */
 const MAX_TOUCHES = 5;
-/** When the replacement of a deleted child is deleted too: late enough for a healthy cache to have it, and before the step ends. */
+/**
+ * How soon we also delete a deleted child's replacement: late enough for a healthy cache to have it, but before the
+ * step ends.
+ */
 const SUCCESSOR_MS = 1_000;
 
 export class Scenario {
@@ -75,7 +90,7 @@ export class Scenario {
     if (scene.name === "second-life") await this.#step("the recreation of the samples", () => this.#createAgain());
   }
 
-  /** Each step gets its touches, and so does the work after each pause. */
+  /** Refills the budget of touches, at the start of each step and whenever the program pauses. */
   renewTouches(): void {
     this.#touchesLeft = this.#parts.setup.startScenario ? 0 : MAX_TOUCHES;
   }
@@ -91,13 +106,16 @@ export class Scenario {
     const { setup, scene, samples, number } = this.#parts;
     await samples.apply(sample);
     if (scene.name !== "second-life") return;
-    // A touch that follows a write of the program reaches it after that write. Only an earlier one shows it a version without the write.
+    // A touch that follows the program's write also reaches it after that write. Only an earlier touch can show it a
+    // version of the sample without the write.
     await sleep(setup.clock, EARLY_SHARE * setup.delayMs, setup.signal);
     await samples.touch(number);
     if (scene.raisesGeneration) await this.#raiseGeneration();
   }
 
-  /** Creates all deleted samples at once. By now, a program that starts its caches at the first read has them all. */
+  /**
+   * Recreates all deleted samples at once. By now, even a program that starts its caches lazily has them all running.
+   */
   async #createAgain(): Promise<void> {
     const { samples, mirror } = this.#parts;
     for (const applied of samples.applied.filter(({ type }) => type.kind !== "Namespace")) {
@@ -144,7 +162,10 @@ export class Scenario {
     if (!script.end?.isSuccess) throw new RunProblemError(scenarioFailed(script));
   }
 
-  /** Copies a sample of each kind with a finalizer, and deletes the copy at its first child: a stale cache lets the finalizer go early. */
+  /**
+   * Copies one sample of each kind that has a finalizer, and deletes the copy as soon as its first child is created. A
+   * program whose cache lacks that child may remove the finalizer too early.
+   */
   async #deleteCopiesEarly(): Promise<void> {
     const { recorder, samples, pace } = this.#parts;
     const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
@@ -169,7 +190,10 @@ export class Scenario {
     }
   }
 
-  /** Deletes a child, and then its replacement. Chooses it by name, because the order of creation differs between runs. */
+  /**
+   * Deletes a child, and then its replacement. We pick the child by name, because the creation order varies between
+   * runs.
+   */
   async #deleteChild(): Promise<void> {
     const { setup, scene, mirror, recorder } = this.#parts;
     const isChild = ({ actor, verb, resource }: RunWrite): boolean =>
@@ -196,7 +220,10 @@ export class Scenario {
     await remove(child.object.metadata.name);
   }
 
-  /** Creates two copies of a sample of each custom kind, so close together that a stale cache lacks what the first has taken. */
+  /**
+   * Creates two copies of one sample of each custom kind, in quick succession. With a stale cache, the program may give
+   * the second copy something that the first has already taken.
+   */
   async #addCopies(): Promise<void> {
     const kinds = Map.groupBy(this.#parts.samples.custom, ({ type }) => type.kind);
     if (kinds.size === 0)
@@ -216,7 +243,7 @@ export class Scenario {
     return undefined;
   }
 
-  /** Most races need a second reconcile while the cache lacks the write of the first. Runs without a delay get the same touches. */
+  /** Schedules a touch, unless one is already due or the budget is spent. Runs without a delay get the same touches. */
   #touchSoon(): void {
     if (this.#isTouchDue || this.#touchesLeft === 0) return;
     this.#isTouchDue = true;
@@ -227,7 +254,10 @@ export class Scenario {
     });
   }
 
-  /** Raises the generation once per sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
+  /**
+   * Increments the generation only once per sample, so that all runs see the same generations. A correct program may
+   * act on each one, or skip some.
+   */
   #raiseGenerationSoon(): void {
     if (!this.#mayRaiseGeneration) return;
     this.#mayRaiseGeneration = false;
@@ -247,7 +277,10 @@ export class Scenario {
     work().catch((error: unknown) => (this.#parts.mirror.failure ??= error));
   }
 
-  /** Waits until a healthy cache has the last write: any sooner, the baseline would race too. Returns false if the run has ended. */
+  /**
+   * Waits until a healthy cache would have the last write, because acting sooner would make the baseline race too.
+   * Returns false if the run has ended.
+   */
   #awaitHealthyCache(): Promise<boolean> {
     const { clock, delayMs, signal } = this.#parts.setup;
     return pause(clock, Math.min(this.#parts.pace.slowness * TOUCH_MS, delayMs / 2), signal);

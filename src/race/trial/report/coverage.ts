@@ -1,4 +1,8 @@
-// Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
+// Builds the parts of the result that say how much a trial proves: what the program wrote, and what we didn't try.
+//
+// "No race found" means little if, say, every attempt to create a Certificate was rejected, and the controller never
+// got any further. So whenever another file skips a type, a scene or a comparison, this file should list it with a
+// reason.
 import { formatDuration, messageOf, messageWithoutRemedy } from "../../../library/base/index.ts";
 import type { Exercised, NotTried, Race, RaceResult } from "../result.ts";
 import {
@@ -42,7 +46,10 @@ export function unstableTitles(scenes: readonly SceneStatus[], races: readonly R
   return [...titles].filter((title) => !racedTitles.has(title));
 }
 
-/** Returns all that the trial has skipped or not compared, each with its reason. `stop` is the error that has ended it early, if any. */
+/**
+ * Returns everything that the trial skipped or didn't compare, with reasons. `stop` is the error that ended it early,
+ * if any.
+ */
 export function listNotTried(
   scenes: TrialAssessment["scenes"],
   rules: TrialRules,
@@ -89,7 +96,7 @@ export function listNotTried(
   return [...new Map(all.map((entry) => [entry.what, entry])).values()];
 }
 
-/** Returns the skipped fields that differ between runs without a race. Skipping the others hides nothing. */
+/** Returns the skipped fields whose values differ between runs that had no race. Skipping the others hides nothing. */
 function skippedFields({ undelayed, evaluations }: SceneStatus): readonly string[] {
   const delayed = evaluations.flatMap((evaluation) => (evaluation.state === "cleared" ? evaluation.run : []));
   const runs = [...undelayed, ...delayed].map(({ facts }) =>
@@ -112,7 +119,9 @@ export function notTriedIfAny(action: string, subjects: readonly string[], reaso
   return subjects.length > 0 ? [{ what: `${action} ${subjects.join(", ")}`, reason }] : [];
 }
 
-/** Returns what the runs could not play, and the work that may be hidden behind a request that has failed in each of them. */
+/**
+ * Returns the steps that the runs couldn't play, and the work that may lie behind a request that failed in every run.
+ */
 function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
   const isInEach = ({ subject }: FailedRequest): boolean =>
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));

@@ -1,4 +1,8 @@
-// Picks the lines of the program's log that explain a race: those that only its runs have, and the one at the blamed write.
+// Picks the lines from the program's log that help to explain a race.
+//
+// Suppose that every run with the race logs "job not found, creating it" and no other run does. That line leads
+// straight to the faulty branch, so the report quotes it. We also quote the line that was logged closest to the blamed
+// write.
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
 import { shapeOf } from "../judge/lasting-errors.ts";
 import type { RunWrite } from "../play/recorder.ts";
@@ -8,16 +12,16 @@ import type { OutputLine } from "../setup.ts";
 const MAX_LINES = 5;
 const MAX_SUMMARIES = 3;
 const MAX_LINE_LENGTH = 500;
-/** A line that comes earlier than this before the blamed write is about another reconcile. */
+/** Lines logged more than this long before the blamed write are assumed to be from another reconcile. */
 const EARLIER_MS = 5_000;
-/** A line that is further from a write is not about it. */
+/** A line must be this close to a write to be about it. */
 const NEAR_MS = 100;
 
 type RunLog = readonly OutputLine[];
 
 /**
- * Returns the lines that all `racy` logs have and no `usual` one, ignoring IDs and numbers. They come from the last racy log.
- * Prefers warnings and errors, and then those nearest to `at`.
+ * Returns the lines that appear in every `racy` log and in no `usual` one, ignoring IDs and numbers. They're taken from
+ * the last racy log, preferring warnings and errors, and then those closest to `at`.
  */
 export function linesOnlyIn(
   racy: readonly RunLog[],
@@ -33,7 +37,7 @@ export function linesOnlyIn(
   const distinct = firstOfEach(nearestFirst, shapeOf);
   const bestFirst = [...distinct.filter(isComplaint), ...distinct.filter((line) => !isComplaint(line))];
   const best = new Set(bestFirst.slice(0, MAX_LINES));
-  // Lines that differ only in their further fields have the same summary.
+  // Lines that only differ in their extra fields have the same summary.
   const summarized = new Set(firstOfEach([...best], (line) => summaryOf(line, log)).slice(0, MAX_SUMMARIES));
   return {
     evidence: lines.filter((line) => best.has(line)).map(({ text }) => text.slice(0, MAX_LINE_LENGTH)),
@@ -41,12 +45,15 @@ export function linesOnlyIn(
   };
 }
 
-/** Returns the summary of the last line before a write, or else of the first after it. Its text leads to the code that has sent it. */
+/**
+ * Returns a summary of the last line before a write, or else the first one after it, which helps to find the code that
+ * sent it.
+ */
 export function lineAt({ sentAt, respondedAt }: RunWrite, log: RunLog): OutputLine | undefined {
   const near = log.filter(
     (line) => line.at >= sentAt - NEAR_MS && line.at <= respondedAt + NEAR_MS && !isStackFrame(line),
   );
-  // The line and the request arrive on different ways.
+  // The line and the request reach us by different routes, so a line that was logged first may arrive a little later.
   const before = near.findLast(({ at }) => at <= respondedAt);
   if (before) return { at: Math.min(before.at, sentAt), text: summaryOf(before, log) };
   return near[0] && { at: near[0].at, text: summaryOf(near[0], log) };

@@ -1,4 +1,8 @@
-// Shows how the blamed write came about: in one sentence, and as a timeline.
+// Explains how the blamed write came about, both in one sentence and as a timeline.
+//
+// A typical timeline reads: the controller created a Job, an event triggered a reconcile, the controller created
+// another Job, and only then did the watch deliver the first one. We only see requests and events, so the trigger is a
+// guess.
 import { formatDuration } from "../../../library/base/index.ts";
 import { LAST_PATIENCE_MS } from "../play/limits.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
@@ -15,6 +19,7 @@ interface Moment {
   readonly text: string;
 }
 
+/** The most events to list as unseen, or as having overtaken a response. */
 const MAX_UNSEEN = 3;
 
 /** Names the blamed write, and the change that the cache lacked. */
@@ -24,14 +29,14 @@ export function describeCause(blame: Blame, run: RunRecord): string {
   const overtaker = overtakersOf(write, run).at(-1);
   if (overtaker)
     return `${action}, and before it got the response, its watch had already reported that ${describeChange(overtaker, run)}`;
-  const [lacked] = mostTelling(blame, run);
+  const [lacked] = pickUnseenChanges(blame, run);
   if (lacked) return `${action}, while its cache did not yet show that ${describeChange(lacked, run)}`;
   return lateEventOf(write, run) ? `${action}, and its cache did not reflect that for a while` : action;
 }
 
 export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] {
   const { write } = blame;
-  const unseen = mostTelling(blame, run).toSorted((a, b) => a.arrivedAt - b.arrivedAt);
+  const unseen = pickUnseenChanges(blame, run).toSorted((a, b) => a.arrivedAt - b.arrivedAt);
   const before = unseen.map((event): Moment => {
     const cause = writeBehind(event, run);
     return { at: Math.min(cause?.sentAt ?? event.arrivedAt, write.sentAt), text: describeChange(event, run) };
@@ -43,7 +48,7 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
   const logged = lineAt(write, run.output);
   const moments: Moment[] = [
     ...before,
-    ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
+    ...guessTrigger(write, before[0]?.at ?? write.sentAt, run),
     ...(refused ? [{ at: refused.sentAt, text: `the controller ${describeAction(refused)}` }] : []),
     ...(logged ? [{ at: logged.at, text: `the controller logged: ${logged.text}` }] : []),
     { at: write.sentAt, text: `${lacking}the controller ${describeAction(write)}` },
@@ -60,8 +65,11 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
   return sorted.map(({ at, text }) => ({ seconds: Math.round(at - startAt) / 1_000, text }));
 }
 
-/** Returns the unseen changes to show: the program's own if there are any. First comes that of a refused object, then a create or a delete. */
-function mostTelling(blame: Blame, run: RunRecord): readonly RunEvent[] {
+/**
+ * Returns the unseen changes to show, preferring the program's own. Changes to an object whose write was rejected come
+ * first, then creates and deletes.
+ */
+function pickUnseenChanges(blame: Blame, run: RunRecord): readonly RunEvent[] {
   const own = blame.unseen.filter((event) => writeBehind(event, run)?.actor === "program");
   const refused = blame.write.refusal ? blame.write : refusalBefore(blame, run);
   const rank = ({ verb, resource, name }: RunEvent): number =>
@@ -69,7 +77,10 @@ function mostTelling(blame: Blame, run: RunRecord): readonly RunEvent[] {
   return (own.length > 0 ? own : blame.unseen).toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_UNSEEN);
 }
 
-/** Returns the last write that the API server has refused while the cache lacked the same changes. The blamed one may react to it. */
+/**
+ * Returns the last write that was rejected while the cache lacked the same changes. The blamed write may be a reaction
+ * to it.
+ */
 function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunWrite | undefined {
   const since = Math.min(...unseen.map(({ arrivedAt }) => arrivedAt));
   return conflicts.findLast(
@@ -77,7 +88,10 @@ function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunW
   );
 }
 
-/** After a refused write, says if the program has sent none for the whole long wait, which points to a backoff or to a lost retry. */
+/**
+ * Notes if the program stopped writing for the whole long wait after a rejected write, which suggests a long backoff or
+ * a lost retry.
+ */
 function silenceAfter(write: RunWrite, { writes, conflicts, stepEnds }: RunRecord): readonly Moment[] {
   const endAt = stepEnds.find((at) => at > write.sentAt) ?? write.sentAt;
   const sent = [...writes, ...conflicts].filter(({ actor, sentAt }) => actor === "program" && sentAt < endAt);
@@ -86,8 +100,11 @@ function silenceAfter(write: RunWrite, { writes, conflicts, stepEnds }: RunRecor
   return endAt - lastAt > LAST_PATIENCE_MS ? [{ at: lastAt, text }] : [];
 }
 
-/** The proxy does not see reconciles. So the deletion of its object, or else the last event before the write, is taken to have set it off. */
-function triggerOf(write: RunWrite, since: number, run: RunRecord): readonly Moment[] {
+/**
+ * Guesses which event triggered the write, because the proxy can't see reconciles: the deletion of the written object,
+ * or else the last event before the write.
+ */
+function guessTrigger(write: RunWrite, since: number, run: RunRecord): readonly Moment[] {
   const between = run.events.filter(({ deliveredAt }) => deliveredAt > since && deliveredAt <= write.sentAt);
   const others = between.filter((event) => writeBehind(event, run) !== write);
   const deletion = others.find((event) => event.uid === write.uid && writeBehind(event, run)?.verb === "deleted");

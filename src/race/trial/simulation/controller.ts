@@ -6,7 +6,9 @@ import { type ApiType, pathOf } from "../cluster/paths.ts";
 
 /** How long a controller takes to react. */
 export const START_MS = 200;
-/** How long a task works. Shorter than the quiet time that ends a step. */
+/**
+ * How long a simulated Job or pod runs. It must be shorter than the quiet time, or a step would end before it finishes.
+ */
 export const TASK_MS = 1_000;
 
 export type SimulatedTask = "pod" | "job";
@@ -15,7 +17,10 @@ export interface SimulatorOptions {
   readonly endsPods: boolean;
   /** While it returns false, a Job or a pod that is due to end keeps running. */
   readonly mayEndTask?: (task: SimulatedTask) => boolean;
-  /** The types of which the program is the controller. All runs add to one set, because a delayed program comes too late. */
+  /**
+   * The types that the program controls itself. All runs share one set, because a delayed program would reveal that too
+   * late.
+   */
   readonly managedTypes: Set<string>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -24,7 +29,12 @@ export interface SimulatorOptions {
 /** Is called for each change that the mirror sees. */
 export type SimulatedController = (entry: MirrorEntry) => void;
 
-/** The cluster of a run, as its controllers use it. */
+/**
+ * One run's cluster, as its simulated controllers use it.
+ *
+ * They're called for every change, so the same pod comes up many times. `once` makes sure that each piece of work only
+ * starts once, by remembering its key until the run ends.
+ */
 export class SimulatedCluster {
   readonly api: Api;
   readonly mirror: Mirror;
@@ -64,7 +74,7 @@ export class SimulatedCluster {
   }
 
   async writeStatus(type: ApiType, object: WholeObject, status: Json): Promise<void> {
-    // The program may have deleted the object, or written a status that this one does not fit.
+    // Ignore these failures: the program may have deleted the object, or written a status that conflicts with ours.
     await this.api.require("PATCH", `${pathTo(type, object)}/status`, { status }, 404, 409, 422);
   }
 }

@@ -1,4 +1,8 @@
-// Simulates the garbage collector, and the kubelet's last word on a deleted pod.
+// Simulates the garbage collector, and the kubelet's final removal of a deleted pod.
+//
+// When the scenario deletes a sample, nothing else in a trial's cluster would delete the Jobs that it owns. So after
+// each change, we scan the whole mirror for objects whose owners are all gone or in foreground deletion. An owner that
+// the mirror has never seen counts as present.
 import { isOfGarbageCollector, type MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";
 import { type SimulatedController, pathTo, type SimulatedCluster, START_MS } from "./controller.ts";
@@ -6,7 +10,10 @@ import { type SimulatedController, pathTo, type SimulatedCluster, START_MS } fro
 /** Deletes the objects whose owners are gone, and finishes deletions in the foreground and those that leave orphans. */
 export function garbageCollector(simulation: SimulatedCluster): SimulatedController {
   const { api, mirror } = simulation;
-  /** The UIDs of the owners that were deleted without their children. */
+  /**
+   * The UIDs of owners that were deleted with the orphan policy. We keep them for the whole run, because the finalizer
+   * that says so goes away.
+   */
   const orphaning = new Set<string>();
   const isGarbage = (entry: MirrorEntry): boolean => {
     const owners = entry.object.metadata.ownerReferences ?? [];
@@ -53,13 +60,16 @@ export function garbageCollector(simulation: SimulatedCluster): SimulatedControl
   };
 }
 
-/** Whether an owner is gone, or waits in foreground deletion for its dependents to go. */
+/** Whether an owner is gone, or is in foreground deletion and waiting for its dependents. */
 function isLeaving(entry: MirrorEntry | undefined): boolean {
   const isInForeground = entry?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
   return entry?.removedAt !== undefined || (entry?.deletedAt !== undefined && isInForeground);
 }
 
-/** Removes an owner from the references of a dependent. If a webhook refuses that, the dependent still stays. */
+/**
+ * Removes an owner reference from a dependent, and retries on conflicts. If a webhook rejects that, the dependent is
+ * still kept.
+ */
 async function disown(simulation: SimulatedCluster, dependent: MirrorEntry, owner: string): Promise<void> {
   do {
     const { resourceVersion, ownerReferences = [] } = dependent.object.metadata;

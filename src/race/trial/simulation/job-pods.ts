@@ -1,4 +1,7 @@
-// Simulates the pods of a Job.
+// Creates, starts and finishes the pods of one simulated Job, when jobs.ts says so.
+//
+// We keep one pod per completion. If the program deletes a running pod, the next `keep` forgets it and creates a
+// replacement. Pods that succeeded are remembered for as long as the Job is simulated, so they're never run again.
 import type { Json } from "../../../library/base/index.ts";
 import { fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
@@ -26,7 +29,7 @@ export function isIndexed(job: WholeObject): boolean {
 export class PodsOfJob {
   readonly #simulation: SimulatedCluster;
   readonly #job: MirrorEntry;
-  /** By the number of their completion. */
+  /** Keyed by completion index. */
   readonly #pods: Map<number, JobPod> = new Map();
 
   constructor(simulation: SimulatedCluster, job: MirrorEntry) {
@@ -69,7 +72,10 @@ export class PodsOfJob {
     await startPod(this.#simulation, this.#latest(pod));
   }
 
-  /** A Job does not wait for a pod that is refused, because this cluster may lack what the pod needs. */
+  /**
+   * Returns undefined if the pod is rejected. The Job carries on without it, because this cluster may simply lack
+   * something that the pod needs.
+   */
   async #create(completion: number): Promise<JobPod | undefined> {
     const path = pathOf(PODS, this.#job.object.metadata.namespace);
     const { body } = await this.#simulation.api.send(
@@ -83,7 +89,10 @@ export class PodsOfJob {
     return pod;
   }
 
-  /** Returns the first free name. It looks generated, so that facts leave it out if the program quotes it. */
+  /**
+   * Returns a free name that's the same in every run. It looks generated, so that it's ignored in comparisons if the
+   * program quotes it.
+   */
   #nameFor(completion: number): string {
     const { namespace, name: job } = this.#job.object.metadata;
     const prefix = `${job}-${isIndexed(this.#job.object) ? `${completion}-` : ""}`.slice(0, MAX_PREFIX_LENGTH);

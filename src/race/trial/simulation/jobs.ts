@@ -1,4 +1,8 @@
-// Simulates the Job controller.
+// Simulates the Job controller, so that an operator that waits for a Job can get on with its work.
+//
+// When the program creates a Job, we give it pods on the next tick, and complete it about a second later, unless it's
+// suspended or gated. We never fail a Job. Each one has its own loop, which ends when it finishes or is deleted. If the
+// program turns out to be a Job controller itself, we stop creating pods for the rest of the trial.
 import type { Json } from "../../../library/base/index.ts";
 import { fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
@@ -34,7 +38,8 @@ function isOwnJob({ type, object }: MirrorEntry): boolean {
 }
 
 /**
- * Whether a Job controller has written the object. Any status would be no evidence: queues and tests write that too.
+ * Whether another Job controller wrote this object. A Job status alone doesn't show that, because queueing systems and
+ * tests write one too.
  */
 function showsController(entry: MirrorEntry, mirror: Mirror): boolean {
   if (isOwnJob(entry)) return fieldsAt(entry.object, "status")["uncountedTerminatedPods"] !== undefined;
@@ -52,7 +57,7 @@ async function runJob(simulation: SimulatedCluster, job: MirrorEntry): Promise<v
   while ((await simulation.pause(START_MS)) && job.endedAt === undefined) {
     const tickAt = clock.monotonic();
     const { object } = job;
-    // A timer may fire early, which must not cost a further tick.
+    // Allow half a tick, so that a timer that fires slightly early doesn't cost a whole one.
     const isDue = tickAt > dueAt - START_MS / 2 && !isStopped(object) && simulation.mayEndTask("job");
     await (managedTypes.has(JOBS) ? pods.keep(0) : advancePods(pods, object, isDue));
     if (job.endedAt !== undefined) break;
@@ -60,14 +65,15 @@ async function runJob(simulation: SimulatedCluster, job: MirrorEntry): Promise<v
     if (isDue && !isHeld)
       return await simulation.writeStatus(job.type, job.object, completeStatus(job.object, simulation.now()));
     dueAt = isHeld ? Infinity : Math.min(dueAt, tickAt + TASK_MS);
-    const counts = countsOf(object, pods);
+    const counts = countPods(object, pods);
     const state = JSON.stringify([counts, isSuspended(object)]);
     if (state !== reported) await report(simulation, job, counts);
     reported = state;
   }
   if (signal.aborted) return;
   if (job.deletedAt === undefined) return await pods.keep(0);
-  // Its pods are orphans, or the Job waits for a finalizer, unless the garbage collector has taken them by then.
+  // The Job was deleted. Unless the garbage collector takes its pods meanwhile, let them finish: they're orphans, or
+  // the Job is waiting for a finalizer.
   if (await simulation.pause(TASK_MS)) await pods.end();
 }
 
@@ -87,7 +93,7 @@ function isStopped(job: WholeObject): boolean {
   return isSuspended(job) || (parallelismOf(job) === 0 && completionsOf(job) > 0);
 }
 
-/** After its first pods, a Job gets all others at once, so that it takes no longer than one of them. */
+/** After its first pods, a Job gets all remaining ones at once, so that many completions take no longer than one. */
 async function advancePods(pods: PodsOfJob, job: WholeObject, isDue: boolean): Promise<void> {
   if (isDue) await pods.end();
   const limit = isDue || pods.count("Succeeded") > 0 ? MAX_PODS : Math.min(parallelismOf(job), MAX_PODS);
@@ -95,8 +101,11 @@ async function advancePods(pods: PodsOfJob, job: WholeObject, isDue: boolean): P
   if (isDue) await pods.end();
 }
 
-/** Without gates, it also counts the pods that were refused or are beyond the limit. */
-function countsOf(job: WholeObject, pods: PodsOfJob): Json {
+/**
+ * Returns the pod counts for the status. Unless some pods are gated, they include those that were rejected or exceed
+ * `MAX_PODS`.
+ */
+function countPods(job: WholeObject, pods: PodsOfJob): Json {
   const gated = pods.count("Pending");
   const ready = gated > 0 ? pods.count("Running") : Math.min(parallelismOf(job), completionsOf(job));
   return {

@@ -1,4 +1,8 @@
-// Simulates the scheduler and the kubelet of the only node.
+// Simulates the scheduler and the kubelet of the cluster's only node. No container ever runs.
+//
+// When the program creates a pod, we pause briefly, bind it to the node, and mark it Running and Ready. It then stays
+// that way, unless it has `restartPolicy: Never` and the scene ends such pods. Scheduling gates and readiness gates
+// hold a pod back, as they would in a real cluster.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
@@ -17,7 +21,7 @@ import {
 import { COMPLETION, digestOf, isPodOfJob, PODS } from "./pods.ts";
 
 export const NODE_NAME = "stalewatch-race";
-/** It is reserved for documentation. */
+/** An address from a range that's reserved for documentation, so it never belongs to a real host. */
 export const NODE_ADDRESS = "192.0.2.1";
 const NODE = {
   metadata: { name: NODE_NAME },
@@ -110,7 +114,7 @@ async function bind(api: Api, pod: WholeObject): Promise<void> {
   if (status === 404) await api.send("PATCH", path, { spec: { nodeName: NODE_NAME } });
 }
 
-/** A real API server has done that already. */
+/** Marks a pod as SchedulingGated, unless it already has conditions, as it does on a real API server. */
 async function explainGates(simulation: SimulatedCluster, pod: WholeObject): Promise<void> {
   if (conditionsOf(pod).length === 0)
     await writeCondition(simulation, pod, condition("PodScheduled", simulation.now(), "SchedulingGated", "False"));

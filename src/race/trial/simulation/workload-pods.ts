@@ -1,4 +1,8 @@
-// Simulates the pods of Deployments and other workloads.
+// Creates and replaces the pods of a simulated Deployment or other workload.
+//
+// When the program changes a StatefulSet's image, we delete all pods with the old template at once, and recreate them
+// on a later tick. We honor what an operator may use to steer a rollout: `paused`, `OnDelete` and partitions. A
+// Deployment owns its pods directly, without a ReplicaSet.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
@@ -7,7 +11,7 @@ import { pathTo, type SimulatedCluster } from "./controller.ts";
 import { isGated, isHeld } from "./kubelet.ts";
 import { controlledBy, digestOf, isFromSimulation, MAX_PODS, PODS, REVISION } from "./pods.ts";
 
-/** How many pods of a workload stay behind. */
+/** How many of a workload's pods aren't in their final state. */
 export interface Shortfall {
   /** Those that a gate keeps from being ready. */
   readonly held: number;
@@ -29,7 +33,7 @@ export function rolledOut({ object, versions }: MirrorEntry): WholeObject | unde
   return [...versions, object].findLast((version) => fieldsAt(version, "spec")["paused"] !== true);
 }
 
-/** Returns the version of a StatefulSet that all of its pods had last. */
+/** Returns the last version of a StatefulSet that was rolled out to all of its pods. */
 export function currentVersion({ object, versions }: MirrorEntry): WholeObject {
   const { currentRevision } = fieldsAt(object, "status");
   return versions.findLast((version) => templateRevision(version) === currentRevision) ?? versions[0] ?? object;
@@ -67,8 +71,8 @@ export async function syncPods(
 }
 
 /**
- * Returns false if the pod is refused. A workload does not wait for it, because this cluster may lack what the pod
- * needs.
+ * Creates a pod, or adopts an orphan with its name. Returns false if that's rejected. The workload carries on without
+ * the pod, because this cluster may simply lack something that it needs.
  */
 async function addPod(
   { api, mirror }: SimulatedCluster,

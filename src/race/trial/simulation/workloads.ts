@@ -1,4 +1,9 @@
-// Simulates the controllers of the group `apps`.
+// Simulates the controllers for Deployments, StatefulSets, ReplicaSets and DaemonSets.
+//
+// When the program creates a Deployment with three replicas, we create three pods, and report it as available once
+// they're running. Each workload has its own loop, which ends when it's deleted. If someone else creates a workload's
+// pods or writes its status, we assume that the program manages that type, and give it no pods for the rest of the
+// trial.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt, USER_AGENT, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
@@ -48,7 +53,7 @@ function hasForeignStatus(object: WholeObject): boolean {
 
 async function keepPods(simulation: SimulatedCluster, workload: MirrorEntry): Promise<void> {
   const { mirror, options } = simulation;
-  // The program may be the controller of a workload without an owner, and must get there first.
+  // The program may itself be the controller for a workload without an owner, so give it time to act first.
   if (workload.object.metadata.ownerReferences === undefined) await simulation.pause(TASK_MS - START_MS);
   let reported = "";
   while ((await simulation.pause(START_MS)) && workload.deletedAt === undefined) {

@@ -1,4 +1,8 @@
-// Flattens objects into fields and values that can be compared between runs, without those that differ even for a correct program.
+// Flattens an object into fields and values that can be compared between runs.
+//
+// For a Deployment, that gives `spec.replicas` = 3 and `spec.template.spec.containers[].image` = nginx. A field such as
+// `status.lastSyncTime` differs even for a correct program, so it's marked as excused. field-names.ts has the rules for
+// which names those are.
 import { isRecord, type Json } from "../../../../library/base/index.ts";
 import type { WholeObject } from "../../cluster/api.ts";
 import { isAttemptKey, isIncidental, isOfTrial, namesCredential } from "./field-names.ts";
@@ -16,7 +20,9 @@ export interface LeafValue {
 const DURATION = /^(?:\d+(?:\.\d+)?[mµn]?[hms])+$/;
 /** A generated suffix, a hash or a long number in a key. */
 const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
-/** Programs keep their notes in these fields, also in a template. The rules for a status apply below them. */
+/**
+ * Programs do their bookkeeping in these fields, even inside a template, so the broader status rules apply below them.
+ */
 const NOTES: ReadonlySet<string> = new Set(["status", "annotations", "labels", "matchLabels"]);
 
 /** Returns the values below the top-level fields `parts`, such as `spec`. An empty value, `false` and 0 count as unset. */
@@ -34,11 +40,11 @@ function leavesAt(field: string, value: unknown, isInStatus: boolean): readonly 
 }
 
 function leavesOfRecord(parent: string, record: Json, isInStatus: boolean): readonly LeafValue[] {
-  // A variable of a container has its name next to its value.
+  // An environment variable has its name in a sibling field, as in `{name: PASSWORD, value: …}`.
   const isCredential = typeof record["name"] === "string" && namesCredential(record["name"]);
   return Object.entries(record).flatMap(([key, item]): readonly LeafValue[] => {
     const field = `${parent}.${key.replace(GENERATED, "*")}`;
-    // The conditions of an object have a comparison of their own.
+    // Conditions are compared separately, in facts.ts.
     if (isOfTrial(key) || field === "status.conditions") return [];
     const leaves = leavesAt(field, item, isInStatus || NOTES.has(key));
     if (isIncidental(key, textOf(item), isInStatus)) return leaves.map((leaf) => ({ ...leaf, field, isExcused: true }));
@@ -63,13 +69,13 @@ export function metadataKeysOf({ metadata }: WholeObject): readonly Omit<LeafVal
   });
 }
 
-/** Whether the values of a field, the oldest first, have only ever counted up. */
+/** Whether a field's values, oldest first, look like a counter: they never fall, and either rise or start at 1. */
 export function hasCountedUp(values: readonly string[]): boolean {
   const rises = values.every((value, index) => Number(value) >= Number(values[index - 1] ?? 0));
   return rises && (new Set(values).size > 1 || values[0] === "1");
 }
 
-/** Returns the fields in which a change has put one random value in the place of another. */
+/** Returns the fields in which an update replaced one random value with another, such as a regenerated password. */
 export function regeneratedFields(before: WholeObject, after: WholeObject): readonly string[] {
   const [olds = [], news = []] = [before, after].map((object) =>
     leavesOf(object, ["spec", "data"]).filter(({ isExcused }) => !isExcused),
@@ -80,7 +86,10 @@ export function regeneratedFields(before: WholeObject, after: WholeObject): read
   );
 }
 
-/** Whether two values look randomly generated: about as long, with little in common. An edited file keeps most of its start and its end. */
+/**
+ * Whether two values look independently generated: their lengths are within 10%, and their common prefix and suffix
+ * cover less than half. An edited config file, by contrast, keeps most of its start and end.
+ */
 function isUnrelated(first: string, second: string): boolean {
   const length = Math.min(first.length, second.length);
   let start = 0;

@@ -1,5 +1,8 @@
-// Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
-// Each `find…` function returns one kind of fact for the table in kinds.ts.
+// Reduces a run to facts that can be compared with other runs, without UIDs, times or generated names.
+//
+// Suppose that one run creates the Job `backup-x7k2p`, and another creates `backup-9qzrt`. Both yield the fact "created
+// jobs.batch `backup-*`", so the runs agree. A run with that fact twice has created a duplicate. Each `find…` function
+// returns one kind of fact, for the table in kinds.ts.
 import { recordsIn } from "../../../../library/base/index.ts";
 import { isOfKubernetes } from "../../../../library/kube/index.ts";
 import { type ObjectState, type RecordedSample, stateOf } from "./object-state.ts";
@@ -33,7 +36,10 @@ export interface Fact {
   readonly course?: readonly string[];
   /** Set if the value must not be printed, although the name of its field does not say so. */
   readonly isSecret?: true;
-  /** Set if the fact is no sign of a race: a field that is skipped, or a write that any stale controller may send. */
+  /**
+   * Set if the fact doesn't indicate a race: either we skip its field, or any controller with a stale cache may send
+   * that write.
+   */
   readonly isExcused?: true;
   /** For an object that remains: its whole state, and whether the scenario has created it. Not compared. */
   readonly state?: ObjectState;
@@ -42,7 +48,7 @@ export interface Fact {
   readonly children?: readonly LeftChild[];
   readonly problem?: RunProblem;
   readonly step?: RunStep;
-  /** The write of the program that is most to blame. Not compared. */
+  /** The program's write that most likely caused the fact. Not compared. */
   readonly write?: RunWrite | undefined;
 }
 
@@ -67,15 +73,18 @@ interface WrittenObject {
 
 type FactBody = Omit<Fact, "kind">;
 
-/** The name endings of the copies of a sample. Copies compete, and either may win, so facts do not tell them apart. */
+/** The name suffixes for copies of a sample. The copies compete and either may win, so facts don't tell them apart. */
 export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
 
 export const BRIEF_SUFFIX = "-brief";
 
-/** A copy of a sample that is deleted while the program creates its children. How far it gets is chance, so these are not compared. */
+/**
+ * A copy of a sample that we delete while the program is creating its children. How far the program gets depends on
+ * timing, so those children aren't compared.
+ */
 export interface ShortLivedCopy {
   readonly owner: string;
-  /** The objects that `writes.slice(from, to)` has created count as the children of the copy, whose UID is `owner`. */
+  /** Objects created by `writes.slice(from, to)` count as children of the copy. */
   readonly from: number;
   readonly to: number;
 }
@@ -94,11 +103,12 @@ export interface RunState {
 /** The `status` of a fact whose object says that a create has failed because its name was taken. */
 export const DUPLICATE_QUOTE = "refused-duplicate";
 
-/** The fields in which programs without conditions say how far an object is. */
+/** The status fields in which programs without conditions report progress. */
 const PHASE_FIELDS: readonly string[] = ["phase", "state"];
 
+/** The number of random characters that the API server appends to a `generateName`. */
 const SUFFIX_LENGTH = 5;
-/** What the API server assigns by chance: a UID, or the end of a generated name. */
+/** Matches what the API server assigns randomly: a UID, or the suffix of a generated name. */
 const ASSIGNED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[b-z2-9]{5}\b/g;
 
 /** Returns the facts that `describe` finds in each object that still exists, except the pods of the simulation. */
@@ -123,7 +133,7 @@ export function findRemaining(history: RunState): readonly FactBody[] {
 }
 
 export function findStatuses(history: RunState): readonly FactBody[] {
-  return inEachObject(history, (entry) => statusesOf(entry).map((status) => ({ status })));
+  return inEachObject(history, (entry) => extractStatuses(entry).map((status) => ({ status })));
 }
 
 export function findKeys(history: RunState): readonly FactBody[] {
@@ -170,7 +180,10 @@ export function findReplaced(history: RunState): readonly FactBody[] {
   );
 }
 
-/** Returns the program's creates. Excuses those for an owner that is gone: any stale controller sends them. */
+/**
+ * Returns the program's creates. Those for an owner that's already gone are excused, because any controller with a
+ * stale cache sends them.
+ */
 export function findCreated(history: RunState): readonly FactBody[] {
   return findWrites(history, "created", (owner, entry) => isBefore(owner.removedAt, entry.createdAt));
 }
@@ -214,7 +227,7 @@ export function endOfRun(problem: RunProblem, writes: readonly RunWrite[]): Fact
   return { problem, write: writes.findLast(({ actor }) => actor === "program") };
 }
 
-/** Returns the owners with a finalizer that the program has let go while a child was neither finished nor being deleted. */
+/** Returns the owners whose finalizer the program removed while a child was neither finished nor being deleted. */
 export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] {
   const { mirror, writes, shortLives } = history;
   const entries = [...mirror.entries.values()].filter((one) => !isFromSimulation(one.object) && !isNeverCompared(one));
@@ -226,7 +239,7 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
     const shortLife = shortLives.find((each) => each.owner === uid);
     const adopted = createdIn(shortLife ? [shortLife] : [], writes);
     const isAdopted = ({ object }: MirrorEntry): boolean => adopted.has(object.metadata.uid);
-    // The child of a child goes with that one.
+    // Grandchildren don't count, because they're removed with their own parent.
     const isChild = (entry: MirrorEntry): boolean =>
       mirror.ownersOf(entry).includes(owner) || (isAdopted(entry) && !mirror.ownersOf(entry).some(isAdopted));
     const wasAtWork = ({ createdAt, endedAt }: MirrorEntry): boolean =>
@@ -244,8 +257,8 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
 }
 
 /**
- * Returns the types of children that the program only deletes, and then lets their owner go before it has seen them go. If it misses such a
- * child, the garbage collector does just what the program would have done.
+ * Returns the child types that the program deletes without waiting for them, before it releases their owner. Missing
+ * such a child is harmless, because the garbage collector then does exactly what the program would have done.
  */
 function unawaitedTypes({ mirror, writes, events }: RunState): ReadonlySet<string> {
   const ownWrites = writes.filter(({ actor }) => actor === "program");
@@ -269,7 +282,10 @@ function writtenObjects({ mirror, writes, shortLives }: RunState): readonly Writ
   });
 }
 
-/** Returns the objects that the run has created. When the program first writes to older ones, as of its installation, is chance. */
+/**
+ * Returns the objects that this run created. We leave out older ones, such as the installation's, because the time of
+ * the program's first write to them varies.
+ */
 function createdObjects(history: RunState): readonly WrittenObject[] {
   return writtenObjects(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
 }
@@ -298,15 +314,18 @@ function normalize(text: string, { namespace }: RunState): string {
   return namespace === "default" ? withoutCopySuffix : withoutCopySuffix.replaceAll(namespace, "NAMESPACE");
 }
 
-/** Returns the true conditions and the phase. A false condition equals an unset one, and reasons often depend on the way to the result. */
-function statusesOf({ type, object }: MirrorEntry): readonly string[] {
+/**
+ * Returns the true conditions and the phase. We treat a false condition as unset, and ignore reasons, because they
+ * often depend on how the result was reached.
+ */
+function extractStatuses({ type, object }: MirrorEntry): readonly string[] {
   if (isSimulated(typeName(type))) return [];
   const status = fieldsAt(object, "status");
   const conditions = recordsIn(status["conditions"]).filter((condition) => condition["status"] === "True");
   const phases = PHASE_FIELDS.flatMap((field) =>
     typeof status[field] === "string" ? `${field}=${status[field]}` : [],
   );
-  // A sample that fails in each run may fail for another reason with a delay.
+  // A sample that fails in every run may fail for a different reason under a delay, so note a duplicate separately.
   const quotes = /" already exists/.test(stateOf(object).message) ? [DUPLICATE_QUOTE] : [];
   return [...conditions.map((condition) => `${String(condition["type"])}=True`), ...phases, ...quotes];
 }

@@ -1,5 +1,8 @@
-// The rules that read the name of a field: which fields are not compared, and which values are not printed.
-// Each matches whole words, so `runtime` is not a time. A test demands an innocent name for each rule.
+// Guesses from a field's name whether to skip it in comparisons, and whether to hide its value.
+//
+// For example, `status.lastSyncTime` and `status.retryCount` differ between runs of a correct program, so they're
+// skipped. `spec.maxRetries` is a setting, so it's compared. The skip rules match whole words, which keeps `runtime`
+// from counting as a time. When you add a rule, a test requires a similar name that it must not match.
 
 /** Matches the words of a name, in lower case with spaces between them, such as `last sync time`. */
 function words(source: string): RegExp {
@@ -10,7 +13,10 @@ function words(source: string): RegExp {
 interface SkipRule {
   /** The names that are skipped in a status, and in the labels and annotations of a template. */
   readonly inStatus: RegExp;
-  /** Elsewhere, the same word usually names a setting. So it needs a narrower name, or a value that fits. */
+  /**
+   * Outside a status, the same word usually names a setting, so the name must match more narrowly or the value must fit
+   * too.
+   */
   readonly elsewhere?: { readonly name: RegExp; readonly value?: RegExp };
 }
 
@@ -57,7 +63,7 @@ export const SKIP_RULES: Readonly<Record<string, SkipRule>> = {
   checksum: digest("checksums?"),
 };
 
-/** What the trial itself writes into objects, at times that a delay changes. */
+/** Fields that the trial writes itself, at times that depend on the delay. */
 export const TRIAL_NAMES: Readonly<Record<string, RegExp>> = {
   stalewatch: words("stalewatch"),
   nodename: words("node ?name$"),
@@ -66,7 +72,10 @@ export const TRIAL_NAMES: Readonly<Record<string, RegExp>> = {
 /** The labels and annotations that a correct program may set only after a failed attempt. */
 export const ATTEMPT_KEYS: readonly string[] = ["attempt", "retr", "error"];
 
-/** Most may also end a word, as in `PGPASSWORD`. To hide too much does little harm: the field is still compared. */
+/**
+ * Most of these also match the end of a word, as in `PGPASSWORD`. Hiding too much does little harm, because the field
+ * is still compared.
+ */
 export const CREDENTIAL_NAMES: Readonly<Record<string, RegExp>> = {
   password: /pass(?:word|wd|phrase)s?\b/,
   pass: words("pass|pwd?"),
@@ -77,7 +86,7 @@ export const CREDENTIAL_NAMES: Readonly<Record<string, RegExp>> = {
   key: /(?:api|access|account|secret|private|encryption|signing|master|license|unseal|client|tls|ssh) ?keys?\b/,
 };
 
-/** The domain of a label or an annotation names its owner, and says nothing about its value. */
+/** The prefix of a label or annotation key, which names its owner and says nothing about the value. */
 const DOMAIN = /^[^/]*\.[^/]*\//;
 
 /** Whether the field `key` records how a result was reached. `text` is its value, unless it is a list or an object. */
@@ -99,7 +108,10 @@ export function isOfTrial(key: string): boolean {
   return Object.values(TRIAL_NAMES).some((pattern) => pattern.test(name));
 }
 
-/** Whether a path such as `data.password`, or the name of a variable, announces a credential and not its place. */
+/**
+ * Whether a path such as `data.password`, or a variable's name, suggests a credential. `secretName` doesn't, because it
+ * only says where one is stored.
+ */
 export function namesCredential(path: string): boolean {
   const name = wordsOf(path);
   return !/ (?:name|namespace|path)$/.test(name) && Object.values(CREDENTIAL_NAMES).some((rule) => rule.test(name));
