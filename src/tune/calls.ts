@@ -1,4 +1,8 @@
-// Measures the calls of a controller: to a cloud API if something counts them, and to the API server.
+// Measures a controller's calls to the API server, and to a cloud API if some metric counts them.
+//
+// Suppose that an ACK controller makes four AWS calls per reconcile. Its sync period then matters for the AWS rate
+// limit, even if its workers are mostly idle. We recognize the counters of a few popular frameworks, and --calls-query
+// covers the rest.
 import { messageOf, oneLine, StalewatchError } from "../library/base/index.ts";
 import type { MeasuredCalls, Pressure, Program } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
@@ -31,7 +35,10 @@ export interface CloudCalls {
   readonly program: Program | undefined;
 }
 
-/** Evaluates the user's `expression`, or else looks for a well-known counter. Rejects with `PROMETHEUS_RESPONSE` if the former is unusable. */
+/**
+ * Evaluates the user's `expression`, or else looks for a well-known counter. Rejects with `PROMETHEUS_RESPONSE` if the
+ * expression is unusable.
+ */
 export async function readCloudCalls(
   reader: SeriesReader,
   points: number,
@@ -53,7 +60,10 @@ export async function readCloudCalls(
   return { source: known.metric, series, isOfProcess: true, program: known.program };
 }
 
-/** Adds up the series of an expression into one counter. They are counters, which may restart, unless the expression takes their rate. */
+/**
+ * Sums an expression's series into one counter. We treat them as counters that may reset, unless the expression
+ * contains `rate` or `irate`.
+ */
 async function readExpression(
   reader: SeriesReader,
   points: number,
@@ -84,7 +94,10 @@ async function readExpression(
   return [...increases].toSorted(([a], [b]) => a - b).map(([atSeconds, increase]) => [atSeconds, (sum += increase)]);
 }
 
-/** Covers the last hour of the process, or only its overload. Leaves out the first list, and is undefined for three minutes after it. */
+/**
+ * Measures the calls over the process's last hour, or only during its overload if it has one. The first list doesn't
+ * count, so this returns undefined until three minutes after it.
+ */
 export function measureCalls(
   life: readonly QueueScrape[],
   pressure: Pressure | undefined,

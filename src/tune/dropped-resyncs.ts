@@ -1,13 +1,22 @@
-// Notices that resyncs never reach a controller. With GenerationChangedPredicate, a period of 10m passes again and again without a reconcile.
+// Notices when resyncs never reach a controller, in which case its sync period has no effect.
+//
+// Suppose that it filters events with GenerationChangedPredicate. A resync doesn't change the generation, so a
+// 10-minute period passes again and again without a reconcile.
 import type { Values } from "../library/tuning/index.ts";
 import { firstListOf } from "./pressure.ts";
 import type { Resyncs } from "./resyncs.ts";
 import { isAlwaysDeep, type QueueScrape, type QueueStep, stepsOf, total } from "./steps.ts";
 
-/** controller-runtime skips the first resync, and draws up to 110 % of the period. */
+/**
+ * The first resync can take this many periods, because controller-runtime skips one, and jitters the period by up to
+ * 10%.
+ */
 export const PERIODS_UNTIL_RESYNC = 2.2;
 
-/** Whether a resync is overdue at the given or exported period. A library counts them, and otherwise each would add all objects at once. */
+/**
+ * Whether a resync is overdue, given the period. Our libraries count resyncs. For other controllers, we look for a
+ * burst with at least half of the objects.
+ */
 export function lacksResyncs(life: readonly QueueScrape[], known: Partial<Values>, resyncs: Resyncs): boolean {
   const { syncPeriodSeconds, resync, objects = firstListOf(life) ?? 0 } = known;
   const steps = stepsOf(life);
@@ -15,7 +24,7 @@ export function lacksResyncs(life: readonly QueueScrape[], known: Partial<Values
   const last = life.at(-1);
   if (!isDue || !last || resync === "spread" || objects === 0 || last.countedResyncs) return false;
   if (last.countedResyncs === 0 && !isAlwaysDeep(steps)) return true;
-  // To plan for growth, users pass more --objects than a resync adds today.
+  // When planning for growth, users pass more --objects than a resync adds today.
   const mayBePlanned = resyncs.batches.length > 0 || objects > last.adds;
   return !mayBePlanned && countLargestBurst(steps) < objects / 2;
 }

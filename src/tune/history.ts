@@ -1,5 +1,11 @@
-// Derives the inputs of the tuning model (objects, reconcile time, changes per second) from a controller's metrics at each scrape. PromQL
-// cannot do this well: increase() stretches the jump of a resync, and offsets break at every restart.
+// Derives the tuning model's inputs (objects, reconcile time, changes per second) from a controller's raw scrapes.
+//
+// Suppose that workqueue_adds_total jumps by 5,000 every ten minutes, and grows by 2 per second in between. The jumps
+// are resyncs, so there are 5,000 objects, and the rest are changes. PromQL can't do this well, because increase()
+// extrapolates the jump, and offsets break at every restart.
+//
+// Where we can, we ignore scrapes from before the worker count changed, or before a restart ended an overload. If
+// what's left isn't enough, the result says what's missing instead of guessing. steps.ts defines "life" and "step".
 import { roundedDuration } from "../library/base/index.ts";
 import {
   type Inputs,
@@ -42,13 +48,14 @@ const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
 const STILL_LISTING =
   "A full pass over all objects. The controller is still working through its first list, so try again when it has finished.";
-/** Another replica takes over within this time. */
+/** How long we allow for a standby to take over, before we report that no replica is active. */
 const FAILOVER_SECONDS = 300;
 
 /**
- * Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first.
- * `estimate` has the objects and the duration of their reconciles. It counts until resyncs can be measured.
- * A scrape up to `fromSeconds` is the first that was asked for, so there may be older ones.
+ * Returns the inputs and the load, or explains in `missing` why they're unknown. `instances` has each replica's
+ * scrapes, oldest first. `estimate` has the Go package's figures for the objects and their reconcile time, which we use
+ * until resyncs can be measured. A scrape at or before `fromSeconds` is at the edge of the queried range, so older ones
+ * may exist.
  */
 export function measureHistory(
   instances: readonly (readonly QueueScrape[])[],
@@ -68,7 +75,7 @@ export function measureHistory(
   const isOverloaded = pressure?.isOverloaded ?? false;
   const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
   const measure = (some: History["processes"]): MeasuredHistory => {
-    const history = historyOf(sinceRelief(some, pressure), known, estimate, fromSeconds);
+    const history = buildHistory(sinceRelief(some, pressure), known, estimate, fromSeconds);
     return { ...history, measurement: measureInputs(history, known, least, estimate) };
   };
   const sinceChange = sinceWorkerChange(all);
@@ -86,7 +93,7 @@ export function measureHistory(
         requeueAfterSeconds: requeues?.coversAll ? requeues.seconds : undefined,
       }),
       ...measurement.inputs,
-      // Earlier processes may have had another number.
+      // Use the current process's workers, because earlier processes may have had a different number.
       ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
     },
     load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
@@ -99,7 +106,7 @@ export function measureHistory(
   };
 }
 
-function historyOf(
+function buildHistory(
   processes: History["processes"],
   known: Partial<Values>,
   estimate: Inputs | undefined,
@@ -110,7 +117,7 @@ function historyOf(
     .filter(({ length }) => length > 0)
     .toSorted(([a], [b]) => (a?.atSeconds ?? 0) - (b?.atSeconds ?? 0));
   const pattern = findRhythm(lives, processes, known);
-  // The Go package exports its period, objects and intervals.
+  // With an estimate, the Go package exports its period, objects and intervals, so we needn't infer them.
   const rhythm = estimate
     ? { ...pattern, requeues: undefined, isUnclear: false, seenPeriodSeconds: undefined }
     : pattern;
@@ -126,12 +133,15 @@ function hasResyncs({ measurement, rhythm }: MeasuredHistory): boolean {
   return measurement.missing.length === 0 && rhythm.resyncs.batches.length > 0;
 }
 
-/** Resyncs with other workers still show the period and the objects, but not how long one takes today. */
+/**
+ * Falls back to resyncs from before the worker count changed. They still show the period and the objects, but not how
+ * long a resync takes now.
+ */
 function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): MeasuredHistory {
   return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
 }
 
-/** Says when to ask again, if today's workers have had too few scrapes. */
+/** Tells the user when to ask again, if there are too few scrapes since the worker count changed. */
 function recentWorkerChange(all: History["processes"]): readonly string[] {
   const processes = sinceWorkerChange(all);
   const { interval } = scrapeCount({ processes: all });
@@ -150,7 +160,7 @@ interface History {
   /** What the scrapes show. `rhythm` leaves out what the program exports itself. */
   readonly pattern: Rhythm;
   readonly rhythm: Rhythm;
-  /** A longer --history may have more scrapes that count. */
+  /** Whether a longer --history might add usable scrapes. */
   readonly isCutOff: boolean;
 }
 
@@ -201,7 +211,7 @@ function measureResyncs(
     );
   }
   const period = reconciles > 0 && needsResyncs(requeues, known, lacksEstimate) ? known.syncPeriodSeconds : 0;
-  // Reconciles of the first list don't count, but there are some.
+  // We ignore the first list's reconciles, but shouldn't claim that there were none.
   const isListing = steps.length === 0 && processes.some((life) => life.at(-1)?.reconciles);
   const tooShort = isListing ? lacking(STILL_LISTING) : missingHistory(scrapes * interval, reconciles, period);
   if (scrapes < leastScrapes) {
@@ -210,18 +220,21 @@ function measureResyncs(
   }
   if (tooShort.missing.length > 0) return { inputs: {}, ...tooShort };
 
-  const resyncs = known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, rhythm, known);
+  const resyncs = known.resync === "spread" ? measureSpread(steps, known) : measureJumps(lives, rhythm, known);
   return withTotals(resyncs, history, known);
 }
 
-/** Requeues show the objects and their reconciles, as a resync does. So does --objects, unless the Go package has a better estimate. */
+/**
+ * Whether we must see a resync before we can advise. Not if every object requeues, because a round of requeues shows
+ * the same. --objects usually suffices too, unless the Go package has a better estimate.
+ */
 function needsResyncs(requeues: Rhythm["requeues"], known: Partial<Values>, lacksEstimate: boolean): boolean {
   if (requeues?.coversAll) return false;
   if (known.objects === undefined) return true;
   return !pollsWithinPeriod(known) && (!lacksEstimate || known.resync === "spread");
 }
 
-/** Whether requeues come so much more often that resyncs hardly matter. */
+/** Whether objects requeue at least five times per sync period, so that resyncs hardly matter. */
 function pollsWithinPeriod({ requeueAfterSeconds = Infinity, syncPeriodSeconds = 0 }: Partial<Values>): boolean {
   return 5 * requeueAfterSeconds <= syncPeriodSeconds;
 }
@@ -230,7 +243,10 @@ function isResyncDue({ lives }: History, { syncPeriodSeconds }: Partial<Values>)
   return lives.some((life) => total(life, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity));
 }
 
-/** Whether one resync per period would have shown by now, and has not: a predicate drops them, or several types bring their own. */
+/**
+ * Whether we should have seen one resync per period by now, but haven't. A predicate may drop them, or several watched
+ * types may each resync.
+ */
 function contradictsEstimate(history: History, expected: Partial<Values>): boolean {
   const { objects = 0, syncPeriodSeconds = 0 } = expected;
   if (pollsWithinPeriod(expected)) return false;
@@ -244,10 +260,11 @@ function estimateResyncs(history: History, expected: Partial<Values>, estimate: 
   const { processes, lives, rhythm } = history;
   if (scrapeCount(history).scrapes < OVERLOAD_SCRAPES) return tooFewScrapes(history, OVERLOAD_SCRAPES, { missing: [] });
   // The estimate has only the objects that the current process has reconciled.
+  /** The estimate only covers objects that the current process has reconciled, so wait for its first list. */
   if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0))) return lacking(STILL_LISTING);
-  // Until a resync is due, none is hidden among the changes.
+  // Until a resync is due, there's none hidden among the changes to subtract.
   const syncPeriodSeconds = isResyncDue(history, expected) ? expected.syncPeriodSeconds : undefined;
-  const { inputs } = batchResyncs(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);
+  const { inputs } = measureJumps(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);
   return { ...withTotals({ inputs: { ...inputs, ...estimate }, missing: [] }, history, expected), isEstimate: true };
 }
 
@@ -276,7 +293,7 @@ function withTotals(
   };
 }
 
-/** `other` is what else the history lacks. */
+/** Explains that there are too few scrapes, and when to try again. `other` is whatever else is missing. */
 function tooFewScrapes(history: History, needed: number, other: Omit<Measurement, "inputs">): Measurement {
   const { scrapes, interval } = scrapeCount(history);
   const seconds = (needed - scrapes) * interval;
@@ -289,19 +306,23 @@ function lacking(...missing: readonly string[]): Measurement {
   return { inputs: {}, missing };
 }
 
+/** Whether the controller keeps restarting before its first resync is due. */
 function restartsBeforeResync(
   lives: readonly (readonly QueueScrape[])[],
   { syncPeriodSeconds = 0, resync }: Partial<Values>,
 ): boolean {
-  // Missed scrapes also end a life, but the counters continue.
+  // Missed scrapes also end a life, but then the counters carry on, so that isn't a restart.
   const restarts = lives.filter(([first], at) => (first?.adds ?? 0) <= (lives[at - 1]?.at(-1)?.adds ?? -1));
   const isShort = (life: readonly QueueScrape[]): boolean =>
     (life.at(-1)?.atSeconds ?? 0) - (life[0]?.atSeconds ?? 0) < SHORTEST_SHARE * syncPeriodSeconds;
   return resync !== "spread" && restarts.length > lives.length / 2 && lives.every(isShort);
 }
 
-/** Measures a controller of the library. It exports its objects and the duration of their resyncs, and counts reconciles by trigger. */
-function spreadResyncs(steps: readonly QueueStep[], known: Partial<Values>): Measurement {
+/**
+ * Measures a controller that uses the TypeScript library. That exports its objects and resync duration, and counts
+ * reconciles by trigger, so there's nothing to infer.
+ */
+function measureSpread(steps: readonly QueueStep[], known: Partial<Values>): Measurement {
   const [work, reconciles] = [total(steps, "workSeconds"), total(steps, "reconciles")];
   const changes = Math.min(total(steps, "changes"), reconciles);
   const { reconcileSeconds = work / reconciles } = known;
@@ -317,10 +338,14 @@ function spreadResyncs(steps: readonly QueueStep[], known: Partial<Values>): Mea
   return { inputs, missing: [] };
 }
 
-/** How many resyncs are measured. Earlier ones may be from when there were fewer objects or workers. */
+/** How many of the latest resyncs we measure. Older ones may date from when there were fewer objects or workers. */
 const RECENT_BATCHES = 5;
 
-function batchResyncs(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
+/**
+ * Measures a controller whose resyncs arrive in bursts. Their size gives the objects, and the adds between them give
+ * the changes.
+ */
+function measureJumps(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
   const steps = lives.flat();
   const { batches, syncPeriodSeconds, perPeriod } = resyncs;
   const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
@@ -345,7 +370,7 @@ function batchResyncs(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm
       ...durations(during, between),
     },
     missing: [],
-    // Scrapes cannot time a shorter resync.
+    // The scrapes are too far apart to time a resync that's shorter than two intervals.
     drainSeconds: drainSeconds >= 2 * intervalOf(steps) ? drainSeconds : undefined,
   };
 }
@@ -354,7 +379,10 @@ function addsPerSecond(steps: readonly QueueStep[]): number {
   return (total(steps, "adds") - total(steps, "errors")) / total(steps, "seconds");
 }
 
-/** Estimates the changes per second if the queue is never empty. Only changes of objects that are not waiting add a key. */
+/**
+ * Estimates the changes per second when the queue is never empty. A change to an object that's already queued adds no
+ * key, so we scale up by the share that isn't queued.
+ */
 function addsDuring(batches: readonly KeyBatch[], objects: number): number {
   const steps = batches.flatMap((batch) => batch.steps.slice(2));
   return addsPerSecond(steps) / Math.max(0.1, 1 - total(steps, "depth") / steps.length / objects);
@@ -369,9 +397,12 @@ function mean(steps: readonly QueueStep[]): number {
   return total(steps, "workSeconds") / total(steps, "reconciles");
 }
 
-/** Times the reconciles of resyncs and of changes separately. Their mean misleads: at a long period, nearly all are changes. */
+/**
+ * Times resync and change reconciles separately. Their overall mean would mislead, because with a long period nearly
+ * all reconciles are changes.
+ */
 function durations(during: readonly QueueStep[], between: readonly QueueStep[]): Inputs {
-  // Changes continue during a resync.
+  // Changes keep arriving during a resync, so subtract their usual share.
   const share = total(during, "seconds") / total(between, "seconds");
   const extra = (name: keyof QueueStep): number => total(during, name) - share * total(between, name);
   const alone =

@@ -1,3 +1,9 @@
+// Measures how busy a controller has been recently, and what caused its reconciles.
+//
+// Suppose that it was idle for 50 minutes, and that most reconciles have failed for the last ten. The hour's average
+// would look harmless. So we start from the last 120 scrapes, and narrow that down to the time since it got stuck,
+// overloaded or started failing. The TypeScript library counts its triggers. For other controllers we infer them, and
+// list every possible cause where the metrics can't tell.
 import type { Cause, MeasuredLoad, Values, Work } from "../library/tuning/index.ts";
 import type { Rhythm } from "./rhythm.ts";
 import {
@@ -14,7 +20,7 @@ import {
   workersOf,
 } from "./steps.ts";
 
-/** A number of reconciles, and what can have caused them. */
+/** A number of reconciles, and their possible causes. */
 type CauseCount = readonly [count: number, ...causes: Cause[]];
 
 const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
@@ -32,7 +38,8 @@ export function measureLoad(
 ): MeasuredLoad | undefined {
   const end = endOf(lives.flat());
   const working = processes.filter((life) => (life.at(-1)?.adds ?? 0) > 0);
-  // A process that is still in its first list has a load too, and may never get further. A standby has no adds.
+  // A process that's still working through its first list has a load too, and may never get further. Standbys have no
+  // adds.
   const listing = (working.length > 0 ? working : processes).map((life) =>
     allStepsOf(life).filter(({ atSeconds }) => atSeconds > end),
   );
@@ -45,8 +52,8 @@ export function measureLoad(
   const reconciles = total(steps, "reconciles");
   const parts =
     known.resync === "spread"
-      ? byTrigger(steps)
-      : byPattern(
+      ? countByTrigger(steps)
+      : inferCauses(
           steps,
           rhythm,
           known,
@@ -61,11 +68,11 @@ export function measureLoad(
     workers: known.workers ?? workersOf(steps) ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? threeDigits(Math.min(1, total(steps, "errors") / reconciles)) : null,
     isBacklogged: stuck !== undefined || isOverloaded || isAlwaysDeep(steps),
-    parts: reconciles > 0 ? sharesOf(parts) : [],
+    parts: reconciles > 0 ? computeShares(parts) : [],
   };
 }
 
-/** The last scrapes, extended to whole periods so that resyncs count with their true share. */
+/** Returns the last `MIN_SCRAPES` steps, extended to whole sync periods so that resyncs get their true share. */
 function recent(lives: readonly LifeSteps[], periodSeconds: number | undefined): readonly LifeSteps[] {
   const steps = lives.flat();
   const least = MIN_SCRAPES * intervalOf(steps);
@@ -76,7 +83,10 @@ function recent(lives: readonly LifeSteps[], periodSeconds: number | undefined):
     .filter(({ length }) => length > 0);
 }
 
-/** One step per scrape, oldest first. The mean of replicas that work at the same time would hide an overloaded one. */
+/**
+ * Returns the busiest replica's step for each scrape, oldest first. An average over replicas would hide an overloaded
+ * one.
+ */
 function busiestSteps(lives: readonly LifeSteps[]): readonly QueueStep[] {
   const busiestLast = lives.toSorted(
     (a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busyWorkersOf(a) - busyWorkersOf(b),
@@ -89,12 +99,18 @@ function busyWorkersOf(steps: readonly QueueStep[]): number {
   return total(steps, "workSeconds") / total(steps, "seconds");
 }
 
-/** Prometheus repeats the last sample of a process for this long if nothing marks it as stale. */
+/**
+ * Prometheus repeats a vanished process's last sample for this long unless it's marked stale. That looks like a stuck
+ * queue, so a real one must last longer.
+ */
 const LOOKBACK_SECONDS = 300;
-/** Slow reconciles are not stuck before this multiple of their mean duration. */
+/** Workers only count as stuck after this many times their mean reconcile duration, so that slow ones don't. */
 const STUCK_DURATIONS = 5;
 
-/** The last steps, if keys have long waited in them and no reconcile has ended. A reconcile that hangs adds no work. */
+/**
+ * Returns the trailing steps in which keys waited and no reconcile finished, if that has lasted long enough. We can't
+ * go by work time, because a stuck reconcile hasn't reported any.
+ */
 function sinceStuck(steps: readonly QueueStep[]): readonly QueueStep[] | undefined {
   const moved = steps.findLastIndex(
     ({ reconciles, depthBefore, depth }) => reconciles > 0 || Math.min(depthBefore, depth) <= 0,
@@ -104,7 +120,10 @@ function sinceStuck(steps: readonly QueueStep[]): readonly QueueStep[] | undefin
   return total(stuck, "seconds") > Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds) ? stuck : undefined;
 }
 
-/** Returns at least how many workers hang. Their reconciles are in no histogram; `unfinishedSeconds` is the sum of all that run. */
+/**
+ * Returns a lower bound for the number of stuck workers. Their reconciles aren't in any histogram yet, so we divide the
+ * total age of running reconciles (`unfinishedSeconds`) by the age of the oldest.
+ */
 export function hangingWorkersOf(load: MeasuredLoad, longestSeconds = 0, unfinishedSeconds = 0): number {
   const usualSeconds = load.busyWorkers / load.reconcilesPerSecond || 0;
   if (longestSeconds <= Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds)) return 0;
@@ -116,10 +135,13 @@ function sinceBacklog(steps: readonly QueueStep[]): readonly QueueStep[] {
   return steps.slice(steps.slice(0, -1).findLastIndex(({ depthBefore }) => depthBefore <= 0) + 1);
 }
 
-/** Fewer steps say little about the workers. */
+/** `sinceFailing` keeps at least this many steps, because fewer say little about the workers. */
 const MIN_STEPS = 10;
 
-/** Returns the steps since most reconciles began to fail, or all. The time before says nothing about the current load. */
+/**
+ * Returns the steps since most reconciles started failing, or all of them if that hasn't happened. The start is the
+ * step from which failures outnumber successes by the most.
+ */
 function sinceFailing(steps: readonly QueueStep[]): readonly QueueStep[] {
   let excess = 0;
   let worst = { excess: MIN_BATCH, from: 0 };
@@ -130,7 +152,7 @@ function sinceFailing(steps: readonly QueueStep[]): readonly QueueStep[] {
   return steps.slice(Math.max(0, Math.min(worst.from, steps.length - MIN_STEPS)));
 }
 
-function byTrigger(steps: readonly QueueStep[]): readonly CauseCount[] {
+function countByTrigger(steps: readonly QueueStep[]): readonly CauseCount[] {
   const requeues = total(steps, "requeues");
   return [
     [total(steps, "resyncs"), "resyncs"],
@@ -140,16 +162,20 @@ function byTrigger(steps: readonly QueueStep[]): readonly CauseCount[] {
   ];
 }
 
-/** The shares that the program has counted. Empty if it counts none. */
+/** Returns each cause's share as the program itself counted it, or nothing if it doesn't count causes. */
 export function partsOfWork(work: readonly Work[]): MeasuredLoad["parts"] {
   const counted = work.filter(({ busyWorkers }) => busyWorkers !== null);
-  return sharesOf(
+  return computeShares(
     counted.map(({ reconcilesPerSecond, cause }) => [reconcilesPerSecond, cause === "first list" ? "changes" : cause]),
   );
 }
 
-/** Infers causes, which plain Go controllers do not count. Requested requeues are an upper limit: a change or a resync can come first. */
-function byPattern(
+/**
+ * Infers the causes for plain Go controllers, which don't count them. Each kind of evidence claims its part of the adds
+ * in turn, and the rest are changes. Requested requeues are only an upper bound, because a change or resync may come
+ * first.
+ */
+function inferCauses(
   steps: readonly QueueStep[],
   { resyncs, requeues, isUnclear }: Rhythm,
   { objects = 0, syncPeriodSeconds = Infinity }: Partial<Values>,
@@ -170,12 +196,12 @@ function byPattern(
   const echoes = take(steps.reduce((sum, step) => sum + (requeues?.echoes.get(step) ?? 0), 0));
   const orRequeues: Cause[] = requested + delayed > jumps / 2 ? ["requeues"] : [];
   const jumpCauses: Cause[] = resyncs.perPeriod === 0 ? [...orRequeues, "changes"] : isUnclear ? ["requeues"] : [];
-  // A resync adds nothing to a queue in which all keys wait already.
+  // A resync is invisible if all of its keys are already queued.
   const hidden: Cause[] =
     resyncs.perPeriod === 0 && resyncs.syncPeriodSeconds !== 0 && (isFirstList || isAlwaysDeep(steps))
       ? ["resyncs"]
       : [];
-  // The flags say how many keys those hidden resyncs bring.
+  // The flags tell us how many keys those hidden resyncs account for.
   const given = hidden.length > 0 && !isFirstList ? take((objects * total(steps, "seconds")) / syncPeriodSeconds) : 0;
   return [
     [retries, "retries"],
@@ -183,13 +209,13 @@ function byPattern(
     [jumps, "resyncs", ...jumpCauses],
     [echoes, "requeues"],
     [take(Math.max(0, requested - echoes)), ...hidden, "requeues", "changes"],
-    // The Job controller also delays changes, to handle several at once.
+    // The Job controller also delays changes, in order to batch them.
     [take(delayed), ...hidden, "requeues", "retries", "changes"],
     [left, ...hidden, "changes"],
   ];
 }
 
-function sharesOf(parts: readonly CauseCount[]): MeasuredLoad["parts"] {
+function computeShares(parts: readonly CauseCount[]): MeasuredLoad["parts"] {
   const all = parts.reduce((sum, [count]) => sum + count, 0);
   const merged = new Map<string, { causes: readonly Cause[]; count: number }>();
   for (const [count, ...some] of parts) {

@@ -1,4 +1,8 @@
 // Reads everything about one controller, and assembles the measurement that library/tuning judges.
+//
+// An input can have up to three sources. Flags override what the controller exports, which overrides what we infer from
+// its history. So with `--workers 8` for a controller that exports 2, the advice assumes 8, and a note points out the
+// difference.
 import { exactDuration, roundedDuration } from "../library/base/index.ts";
 import { type CountedWork, type Inputs, type Measurement, type Pressure, valuesOf } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
@@ -44,7 +48,7 @@ export async function measureController(
   const { interval, now } = reader;
   const isLibrary = (await readGauges(reader)).resync !== undefined;
   const series = await readSeries(reader, points, isLibrary);
-  const refusal = await whyUnmeasurable(reader, series);
+  const refusal = await explainIfUnmeasurable(reader, series);
   if (refusal) return { inputs: given, missing: [refusal] };
 
   const recentPoints = Math.min(points, Math.max(MIN_SCRAPES, Math.ceil(HOUR / interval) + 1));
@@ -68,7 +72,7 @@ export async function measureController(
   const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
   const parts = partsOfWork(work);
   const longestRunning = reader.queueMetric(LONGEST_RUNNING);
-  // A counter that does not exist has measured nothing.
+  // Drop inputs whose counter doesn't exist, because their 0 isn't a measurement.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
     Record<string, readonly PromSeries[]>
   >;
@@ -94,7 +98,7 @@ export async function measureController(
         await reader.gauge(longestRunning),
         await reader.gauge(reader.queueMetric("workqueue_unfinished_work_seconds")),
       ),
-      // --workers can be a plan.
+      // Report the actual workers, because --workers may describe a planned change.
       ...(exported.workers && { workers: exported.workers.value }),
       endedSecondsAgo: endedSecondsAgo === undefined ? null : Math.round(endedSecondsAgo),
       ...(series.errors.length === 0 && { errorShare: null }),
@@ -109,7 +113,7 @@ export async function measureController(
   };
 }
 
-async function whyUnmeasurable(
+async function explainIfUnmeasurable(
   reader: SeriesReader,
   series: Parameters<typeof absentMetric>[0],
 ): Promise<string | false> {
@@ -150,7 +154,7 @@ function instanceWith(
   return [...replicas].find(([, scrapes]) => scrape && scrapes.includes(scrape))?.[0].labels["instance"];
 }
 
-/** Adds the limits of the CPU. If a library has counted the causes, there is no need to wait and see whether bursts are resyncs. */
+/** Adds the CPU limits. If a library counts the causes, we also needn't wait to see whether bursts are resyncs. */
 async function completePressure(
   reader: SeriesReader,
   { pressure, wait }: Measurement,

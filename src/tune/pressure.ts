@@ -1,3 +1,11 @@
+// Decides whether a controller is overloaded, and describes the present state of its queue.
+//
+// A deep queue alone doesn't show that. After a restart, 5,000 keys may wait for ten minutes, but the queue shrinks
+// steadily and then stays empty. In an overload, keys wait at every scrape, and new ones arrive about as fast as the
+// workers finish them.
+//
+// We judge the busiest process that's still running, over three windows: the last three minutes (`presentSteps`),
+// `OVERLOAD_SCRAPES` and `MIN_SCRAPES`. The shortest one needs the strongest evidence.
 import { MAX_LOAD, type Present, type Pressure, type RecentWaits, type Values } from "../library/tuning/index.ts";
 import {
   allStepsOf,
@@ -22,8 +30,8 @@ interface BusiestProcess {
   readonly last: readonly QueueStep[];
 }
 
-/** The busiest process that still runs. What an earlier one waited for may have been fixed. */
-function busiestOf(processes: readonly (readonly QueueScrape[])[]): BusiestProcess | undefined {
+/** Returns the busiest process that's still running. Whatever slowed down an earlier one may have been fixed since. */
+function findBusiest(processes: readonly (readonly QueueScrape[])[]): BusiestProcess | undefined {
   const end = endOf(processes.flat());
   return sinceWorkerChange(processes)
     .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
@@ -33,12 +41,15 @@ function busiestOf(processes: readonly (readonly QueueScrape[])[]): BusiestProce
 
 /** The scrapes of the busiest process that still runs. */
 export function busiestLife(processes: readonly (readonly QueueScrape[])[]): readonly QueueScrape[] {
-  return busiestOf(processes)?.life ?? [];
+  return findBusiest(processes)?.life ?? [];
 }
 
-/** Returns how much the workers wait for stale caches. Uses the last scrapes only, because a lag can begin and end at any time. */
+/**
+ * Measures how long workers wait for stale caches. Only the latest scrapes count, because lag can start and end at any
+ * time.
+ */
 export function measureCacheWaits(processes: readonly (readonly QueueScrape[])[]): RecentWaits | undefined {
-  const steps = busiestOf(processes)?.last ?? [];
+  const steps = findBusiest(processes)?.last ?? [];
   const workSeconds = total(steps, "workSeconds");
   if (workSeconds === 0) return undefined;
   const processSeconds = Math.max(workSeconds, total(steps, "processWorkSeconds"));
@@ -53,16 +64,19 @@ export function measureCacheWaits(processes: readonly (readonly QueueScrape[])[]
   };
 }
 
-/** Returns the queue and the use of time of the busiest process. It is overloaded if keys keep waiting and the queue is not draining. */
+/**
+ * Describes the busiest process's queue and where its time goes. It's overloaded if keys keep waiting and the queue
+ * isn't draining.
+ */
 export function measurePressure(
   processes: readonly (readonly QueueScrape[])[],
   known: Partial<Values>,
 ): Pressure | undefined {
-  const busiest = busiestOf(processes);
+  const busiest = findBusiest(processes);
   if (!busiest) return undefined;
   const { life, last } = busiest;
   const longer = allStepsOf(life.slice(-MIN_SCRAPES));
-  const overload = overloadOf(life, last, longer, known.workers);
+  const overload = findOverload(life, last, longer, known.workers);
   const steps = overload ?? longer;
   if (total(steps, "reconciles") === 0 || total(steps, "workSeconds") === 0) return undefined;
   const adds = steps.map((step) => step.adds);
@@ -88,13 +102,16 @@ export function measurePressure(
   };
 }
 
-/** By its first reconcile, a process has added every object. Two hours later, there may be many more, and this is undefined. */
+/**
+ * Returns an upper bound for the objects, because a process has queued all of them by its first reconcile. Undefined
+ * two hours later, when there may be many more.
+ */
 function objectsAtStart(life: readonly QueueScrape[]): number | undefined {
   const first = life.find(({ reconciles }) => reconciles > 0);
   return first && endOf(life) - first.atSeconds < 2 * HOUR ? first.adds : undefined;
 }
 
-/** The averages over some steps, which are taken to be a backlog. */
+/** Averages the steps, which it assumes to be a backlog. */
 export function describeSteps(steps: readonly QueueStep[]): Pressure {
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
@@ -131,8 +148,8 @@ export function describeSteps(steps: readonly QueueStep[]): Pressure {
   };
 }
 
-/** The steps over which the queue has been standing. Undefined if it isn't. */
-function overloadOf(
+/** Returns the steps over which the queue has stayed backed up, or undefined if it isn't. */
+function findOverload(
   life: readonly QueueScrape[],
   last: readonly QueueStep[],
   longer: readonly QueueStep[],
@@ -140,7 +157,7 @@ function overloadOf(
 ): readonly QueueStep[] | undefined {
   const stands = (steps: readonly QueueStep[]): boolean => keysWait(steps, workers) && !isDraining(steps);
   if (life.length >= OVERLOAD_SCRAPES && keysWait(last, workers)) {
-    // Between two resyncs, even a queue that never becomes empty gets shorter.
+    // Also try the longer window, because even a queue that never empties shrinks between two resyncs.
     const standing = [last, longer].find(stands);
     if (standing) return standing;
   }
@@ -149,10 +166,16 @@ function overloadOf(
   return present.length === count && stands(present) && keepsRefilling(present) ? present : undefined;
 }
 
-/** A wave of requeues arrives at the pace of the workers, and keeps them busy with hardly any wait. */
+/**
+ * A short queue only counts as overloaded if its keys wait this long. A wave of requeues arrives at the workers' own
+ * pace, so it keeps them busy with hardly any wait.
+ */
 const LATE_SECONDS = 5;
 
-/** A start, a resync or a bulk change adds its keys once, and then the queue shrinks. An overload keeps adding them. */
+/**
+ * Whether keys keep arriving even without the largest burst. A restart, a resync or a bulk change adds its keys only
+ * once.
+ */
 function keepsRefilling(steps: readonly QueueStep[]): boolean {
   const reconciles = total(steps, "reconciles");
   const depth = total(steps, "depth") / steps.length;
@@ -165,10 +188,13 @@ function keepsRefilling(steps: readonly QueueStep[]): boolean {
   );
 }
 
-/** A share of fewer reconciles is mostly chance. */
+/** An error share from fewer reconciles than this is mostly noise. */
 const MIN_RECONCILES = 30;
 
-/** Looks back further than `count` steps if those have too few reconciles, but not to an earlier process, whose errors may be fixed. */
+/**
+ * Returns the error share of the last `count` steps, or of more if those have too few reconciles. It never includes an
+ * earlier process, whose errors may have been fixed.
+ */
 function latestErrorShare(steps: readonly QueueStep[], count: number): number | undefined {
   for (let length = count; length <= Math.max(count, steps.length); length += 1) {
     const latest = steps.slice(-length);
@@ -206,14 +232,17 @@ function measurePresent(life: readonly QueueScrape[], workers = Infinity): Prese
   };
 }
 
-/** Whether the waiting keys need more than half a minute, or have waited for a whole step while no worker was free. */
+/** Whether the queued keys are more than 30 s of work, or keys waited for the whole step while no worker was free. */
 function hasBacklog({ depth, depthBefore, reconciles, workSeconds, seconds }: QueueStep, workers: number): boolean {
   const available = Number.isFinite(workers) ? workers : Math.max(1, workSeconds / seconds);
   const isOccupied = reconciles === 0 || workSeconds >= 0.9 * available * seconds;
   return (Math.min(depth, depthBefore) > 0 && isOccupied) || (depth * workSeconds) / reconciles / available > 30;
 }
 
-/** The time of a process's last scrape, and how far back its present state reaches. Leaves out a first list that has ended. */
+/**
+ * Returns the time of a process's last scrape, and how far back its present state reaches, excluding a finished first
+ * list.
+ */
 export function presentOf(
   life: readonly QueueScrape[],
   known: Partial<Values>,
@@ -225,7 +254,10 @@ export function presentOf(
   return { atSeconds: last.atSeconds, seconds, latestSeconds: pressure.now?.seconds ?? seconds };
 }
 
-/** Leaves out the time up to an overload that a restart has ended. Its settings are not today's. */
+/**
+ * Drops the processes up to the last overloaded one, if a restart has since ended the overload. They probably ran with
+ * different settings.
+ */
 export function sinceRelief(
   processes: readonly (readonly QueueScrape[])[],
   now: Pressure | undefined,
@@ -243,23 +275,28 @@ function gapOf([first, second]: readonly QueueScrape[]): number {
   return first && second ? second.atSeconds - first.atSeconds : 0;
 }
 
-/** A queue that has been empty for so long has drained. */
+/** A queue that has been empty for this many scrapes has drained. */
 const EMPTY_SCRAPES = 5;
 
-/** Whether keys wait in every step. A queue that is short, or empty now and then, counts if all workers are busy, as with slow reconciles. */
+/**
+ * Whether keys are constantly waiting. A short or occasionally empty queue counts too if all workers are busy, as
+ * happens with slow reconciles.
+ */
 function keysWait(steps: readonly QueueStep[], workers = Infinity): boolean {
   const isSaturated = total(steps, "workSeconds") >= 0.9 * workers * total(steps, "seconds");
   const waiting = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > 0);
   if (waiting.length === steps.length) return isSaturated || isAlwaysDeep(steps);
-  // The time of a reconcile counts when it ends, so a single long one can look like a full load.
+  // A reconcile's time is only counted when it ends, so a single long one can look like a full load.
   const working = steps.filter(({ reconciles }) => reconciles > 0);
   return isSaturated && working.length > steps.length / 2 && total(steps.slice(-EMPTY_SCRAPES), "depth") > 0;
 }
 
-/** Whether the queue is on its way to empty. A first list or a resync can take long, and still end. */
+/**
+ * Whether the queue is on its way to empty. A first list or a resync can take a long time without being an overload.
+ */
 function isDraining(steps: readonly QueueStep[]): boolean {
   const first = steps[0]?.depthBefore ?? 0;
-  // A short queue also falls by chance.
+  // A short queue also shrinks by chance, so require a clear drop.
   const hasFallen = first - (steps.at(-1)?.depth ?? 0) > Math.max(0.2 * first, 0.01 * total(steps, "reconciles"));
   return (
     total(steps, "adds") < 0.5 * total(steps, "reconciles") ||

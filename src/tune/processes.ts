@@ -1,5 +1,8 @@
-// Finds the queues in Prometheus, and which of them run in one process. A scrape job can cover several programs, so only the instance
-// shows that.
+// Finds the work queues in Prometheus, and which of them run in the same process.
+//
+// Suppose that one scrape job covers two operators, each with several controllers. The `job` label would lump them
+// together, so we group by `instance`. A standby may export some of its leader's queues too, so each queue is only
+// assigned once.
 import { oneLine, roundedDuration } from "../library/base/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { identityLabels, identityNames, matchersOf } from "./identity.ts";
@@ -47,7 +50,10 @@ export async function findQueues(options: QueryOptions, marker?: string): Promis
   return queuesIn(await query(`${ever("workqueue_adds_total")}${marked}`), options);
 }
 
-/** Names of the controllers whose queues Prometheus scrapes. If `wanted` is not among them, also of those in the history. */
+/**
+ * Returns the names of the controllers that are being scraped. If `wanted` isn't among them, also includes those seen
+ * earlier in the history.
+ */
 export async function controllerNames(wanted: string, options: QueryOptions): Promise<readonly string[]> {
   const series = await options.query(`count by (name) (workqueue_adds_total{${options.selector}})`);
   const names = series.flatMap(({ labels }) => labels["name"] ?? []);
@@ -63,7 +69,10 @@ export function missingQueues({ selector, historySeconds }: QueryOptions): strin
     : `workqueue_adds_total{${oneLine(selector)}}: nothing matches ${within}. Check --prometheus-selector.`;
 }
 
-/** Returns the queues of each program that is scraped now. A queue with replicas belongs to the one with the most queues: the leader. */
+/**
+ * Returns the queues of each process that's being scraped. A queue with replicas goes to the process with the most
+ * queues, which is the leader.
+ */
 export async function findProcesses(options: QueryOptions): Promise<readonly (readonly ScrapedQueue[])[]> {
   const series = await options.query(`timestamp(workqueue_adds_total{${options.selector}})`);
   const target = [...identityNames(series, options.clusterLabel), "instance"];
@@ -78,10 +87,12 @@ export async function findProcesses(options: QueryOptions): Promise<readonly (re
   return processes;
 }
 
-/** Resyncs are worth at least 1 % of a worker, so a controller below half of that asks for no longer period. */
+/**
+ * Resyncs may always use 1% of a worker, so a controller that uses less than half of that never needs a longer period.
+ */
 const QUIET_WORKERS = 0.005;
 
-/** Returns the names of the queues that hardly work, and whose resyncs have found no missed change. */
+/** Returns the names of the queues that are almost idle, and whose resyncs never found a missed change. */
 export async function quietQueues({ query, selector }: QueryOptions): Promise<ReadonlySet<string | undefined>> {
   // A long range dilutes the work of a recently started process, and a short one misses a rare resync.
   const quiet = ["5m", "1h", "1d"].map(

@@ -1,4 +1,8 @@
-// Finds the scrapes of one controller or of many, and hands each controller to measurement.ts.
+// Finds the scrapes of one or many controllers, and hands each controller to measurement.ts.
+//
+// Suppose that someone runs `tune orders` an hour after the controller crashed. It has no current series, so we search
+// backward for its last scrape, and evaluate everything at that time. We also work out the scrape interval first,
+// because every query window must be a multiple of it. Responses are only cached for the duration of one call.
 import { oneLine } from "../library/base/index.ts";
 import type { Inputs, Measurement } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
@@ -10,8 +14,8 @@ import { sameInstance } from "./series.ts";
 import { MIN_SCRAPES } from "./steps.ts";
 
 /**
- * Measures one controller from Prometheus. `given` inputs replace measured ones. If it cannot, for example because several controllers have
- * the name, `missing` says why. Every window is a multiple of the scrape interval.
+ * Measures one controller from Prometheus, with `given` inputs overriding measured ones. If that isn't possible, for
+ * example because several controllers have that name, `missing` says why.
  */
 export async function measureWithPrometheus(
   controller: string,
@@ -22,10 +26,10 @@ export async function measureWithPrometheus(
   const adds = `workqueue_adds_total{${joinMatchers(`name=${JSON.stringify(controller)}`, options.selector)}}`;
   const timestamps = `timestamp(${adds})`;
   const current = await query(timestamps);
-  const ended = current.length > 0 ? undefined : await lastScrape(timestamps, options);
+  const ended = current.length > 0 ? undefined : await findLastScrape(timestamps, options);
   const replicas = ended ? await query(timestamps, ended.atSeconds + 0.001) : current;
   const [first] = replicas;
-  if (!first) return { inputs: given, missing: [await whyNoScrapes(controller, options)] };
+  if (!first) return { inputs: given, missing: [await explainMissingScrapes(controller, options)] };
   const identity = identityNames(replicas, options.clusterLabel);
   const count = new Set(replicas.map(({ labels }) => matchersOf(identity, labels))).size;
   if (count > 1) {
@@ -47,7 +51,10 @@ export async function measureWithPrometheus(
   return await measureController(reader, given, { ...options, points, endedSecondsAgo: ended?.agoSeconds });
 }
 
-/** The most samples that one metric may return for all controllers together, which is about 10 MB. More controllers get less history. */
+/**
+ * The most samples that one metric may return for all controllers together, about 10 MB. With more controllers, each
+ * gets less history.
+ */
 const MAX_SHARED_SAMPLES = 500_000;
 
 /**
@@ -94,15 +101,18 @@ function pointsWithin(historySeconds: number, interval: number): number {
   return Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
 }
 
-async function whyNoScrapes(controller: string, options: QueryOptions): Promise<string> {
+async function explainMissingScrapes(controller: string, options: QueryOptions): Promise<string> {
   const isKnown = (await findQueues(options)).some(({ name }) => name === controller);
   return isKnown
     ? `More scrapes. Prometheus has only a few, and they have stopped. ${CHECK_TARGET}`
     : missingQueues(options);
 }
 
-/** Finds the last scrape of a controller that is not scraped now. Searches the recent past closely, and the rest more coarsely. */
-async function lastScrape(
+/**
+ * Finds the last scrape of a controller that's no longer scraped. Searches the last hour closely, and older history
+ * more coarsely.
+ */
+async function findLastScrape(
   timestamps: string,
   { query, historySeconds }: QueryOptions,
 ): Promise<{ readonly atSeconds: number; readonly agoSeconds: number } | undefined> {
@@ -114,7 +124,7 @@ async function lastScrape(
   return undefined;
 }
 
-/** Holds four scrapes at the longest interval that Prometheus can work with. */
+/** Long enough for four scrapes at five minutes, the longest interval that works with Prometheus's default lookback. */
 const LAST_SCRAPES = "[1200s]";
 const ONE_SCRAPE = "Two consecutive scrapes of workqueue_adds_total. Try again after the next scrape.";
 

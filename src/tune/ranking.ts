@@ -1,3 +1,8 @@
+// Advises on many controllers at once, and ranks them by headroom.
+//
+// Suppose that one operator runs an `orders` controller that needs a 30-minute sync period, and a `refunds` controller
+// that could do with five. The period is a setting of the whole process, so even advice for `refunds` alone has to take
+// its neighbors into account.
 import {
   assess,
   type Inputs,
@@ -32,10 +37,10 @@ export interface Ranking {
   readonly missing: readonly string[];
 }
 
-/** Queues that reload certificates or renew leases in every program that is built on Kubernetes' libraries. */
+/** Queues that reload certificates or renew leases, in any program that's built on Kubernetes's libraries. */
 const INTERNAL =
   /^(DynamicClientCertificate|DynamicServingCertificateController|Dynamic(ConfigMap)?CABundle-.*|RequestHeaderAuthRequestController|leasecandidate)$/;
-/** Only the sidecar exports this. Its queues are named after resources, as those of other controllers are. */
+/** Identifies our sidecar, which is the only one to export this. Its queue names look like any other controller's. */
 const SIDECAR_METRIC = "stalewatch_check_threshold_seconds";
 
 /** Returns a recommendation for every controller that Prometheus knows, except internal queues. `given` inputs apply to all. */
@@ -63,7 +68,10 @@ export async function rankControllers(given: Inputs, options: QueryOptions): Pro
   return { controllers: controllers.toSorted(byHeadroom), leftOut, missing: [] };
 }
 
-/** Recommends for one measured controller, with the period that the ranking gives its process. `shared` inputs apply to its neighbors. */
+/**
+ * Advises on one measured controller, with the same period that the ranking would give its process. `shared` inputs
+ * apply to its neighbors.
+ */
 export async function recommendInProcess(
   controller: string,
   measurement: Measurement,
@@ -83,7 +91,7 @@ export async function recommendInProcess(
     shared,
     processOptions,
   );
-  // The upper limit of a quiet controller follows from its name and the flags.
+  // We needn't measure a quiet controller, because its upper limit follows from its name and the flags.
   const unmeasured = neighbors
     .filter(({ name }) => quiet.has(name))
     .map(({ name }) => memberOf(name, { inputs: shared, missing: [] }));

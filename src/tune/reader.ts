@@ -10,7 +10,10 @@ export type PromQuery = (promql: string, atSeconds?: number) => Promise<readonly
 export const MAX_SCRAPES = 40_320;
 /** The most points per series and query. VictoriaMetrics rejects more than 30,000. */
 export const MAX_POINTS: number = MAX_SCRAPES / 2;
-/** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
+/**
+ * The labels that belong to the metrics themselves. Series that differ only in other labels are duplicates, as from two
+ * Prometheus replicas.
+ */
 const OWN_LABELS = "name, controller, priority, result, trigger, code, method, verb, host, operation, group, resource";
 
 /** Sends each distinct query once. The responses are kept for as long as the returned function is. */
@@ -28,7 +31,7 @@ export interface MetricSelection {
   readonly promql: string;
   /** The label that names the controller. Absent for a metric of the whole process. */
   readonly owner?: "name" | "controller";
-  /** Further labels of the metric itself, whose series add up. */
+  /** Additional labels of the metric itself, over which to sum. */
   readonly parts?: string;
 }
 
@@ -98,7 +101,7 @@ export class SeriesReader {
     );
   }
 
-  /** The value of the replica `instance`, or else the highest of any replica. */
+  /** Returns the value from the replica `instance`, or else the highest from any replica. */
   async gauge(selection: MetricSelection, instance?: string): Promise<number | undefined> {
     const series = await this.instant(selection);
     const preferred = series.filter(({ labels }) => instance !== undefined && labels["instance"] === instance);
@@ -111,7 +114,7 @@ export class SeriesReader {
     return `[${points * this.interval}s:${this.interval}s]`;
   }
 
-  /** Returns one series per process, with the last `count` points. */
+  /** Returns one series per process with the last `count` points. Long histories are read in chunks, newest first. */
   async history(selection: MetricSelection, count: number): Promise<readonly PromSeries[]> {
     const process = [...this.identity, "instance"];
     const kept = [...process, selection.owner].filter(Boolean).join(", ");

@@ -1,14 +1,17 @@
-// Finds the interval of `RequeueAfter` in plain controller-runtime. Objects that were reconciled together are requeued together, so the adds
-// repeat (echo) the requests for a requeue after that interval. A round is one such interval.
+// Infers the `RequeueAfter` interval of a plain controller-runtime controller, which doesn't export it.
+//
+// Suppose that 300 objects are reconciled at startup, and each asks for a requeue after five minutes. They come back
+// together, so the adds echo the requeue requests five minutes later, and again in every later round. We find that lag
+// by correlating the two series. Once requeues are evenly spread, there's no echo to find.
 import { intervalOf, type LifeSteps, MIN_BATCH, quantile, type QueueStep, total } from "./steps.ts";
 
 export interface RequeuePattern {
   readonly seconds: number;
   /** Whether nearly every successful reconcile requests a requeue. */
   readonly coversAll: boolean;
-  /** Adds in one round, without the steady ones. */
+  /** The median adds per round, not counting the steady background. */
   readonly keys: number;
-  /** Per step, the adds that came one interval after a request, without the steady ones. */
+  /** For each step, the adds above the steady background that came one interval after a request. */
   readonly echoes: ReadonlyMap<QueueStep, number>;
 }
 
@@ -16,10 +19,15 @@ export interface RequeuePattern {
 const MAX_STEPS = 2_000;
 /** The shortest interval that scrapes can show, in steps. */
 const MIN_LAG = 3;
+/** The history must cover this many intervals. */
 const MIN_ROUNDS = 3;
+/** How well the adds must correlate with the requests, and how far a peak must rise above the lowest fit before it. */
 const MIN_CORRELATION = 0.5;
 
-/** Returns undefined if the adds are evenly spread or have no common interval. `addsOf` counts those that can be requeues. */
+/**
+ * Returns undefined if the adds are evenly spread, or have no common interval. `addsOf` counts the adds that could be
+ * requeues.
+ */
 export function findRequeues(
   lives: readonly LifeSteps[],
   addsOf: (step: QueueStep) => number,
@@ -29,7 +37,7 @@ export function findRequeues(
   if (total(seen, "requestedRequeues") < MIN_ROUNDS * MIN_BATCH) return undefined;
   const requests = steps.map((step) => step?.requestedRequeues ?? 0);
   const adds = steps.map((step) => (step ? addsOf(step) : 0));
-  const lag = lagOf(requests, adds);
+  const lag = findLag(requests, adds);
   if (lag === undefined) return undefined;
 
   const whole = Math.round(lag);
@@ -38,7 +46,7 @@ export function findRequeues(
     const requested = at <= whole ? Infinity : sum(requests.slice(at - whole - 1, at - whole + 2));
     return Math.min(Math.max(0, count - steady), requested);
   });
-  // While reconciles fail, there are no rounds.
+  // Reconciles that fail don't requeue, so empty rounds are left out below.
   const rounds = echoes.slice(whole).map((_, at) => sum(echoes.slice(at, at + whole)));
   const seconds = lag * intervalOf(seen);
   const unit = seconds > 600 ? 60 : 1;
@@ -47,7 +55,8 @@ export function findRequeues(
     rounds.filter((round) => round > 0),
     0.5,
   );
-  // A round has at least the keys that usually wait. A queue that stands has the pace of its workers, and not that of an interval.
+  // Reject a round that's smaller than the usual backlog, and a queue that never empties. Such a queue cycles at its
+  // workers' pace, which only looks like an interval.
   const depths = seen.map(({ depth }) => depth);
   if (keys < quantile(depths, 0.75) || quantile(depths, 0.1) > 0) return undefined;
   return {
@@ -58,7 +67,7 @@ export function findRequeues(
   };
 }
 
-/** The latest steps, with undefined for each that is missing. */
+/** Lays out the latest steps of all lives on one time grid, with undefined where a scrape is missing. */
 function onOneGrid(lives: readonly LifeSteps[]): readonly (QueueStep | undefined)[] {
   const steps = lives.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
   const [interval, end] = [intervalOf(steps), steps.at(-1)?.atSeconds ?? 0];
@@ -67,8 +76,11 @@ function onOneGrid(lives: readonly LifeSteps[]): readonly (QueueStep | undefined
   return Array.from({ length }, (_, at) => byAge.get(length - 1 - at));
 }
 
-/** The first delay, in steps, at which `effects` clearly follow `causes`. Its multiples do so too. */
-function lagOf(causes: readonly number[], effects: readonly number[]): number | undefined {
+/**
+ * Returns the smallest lag, in steps, at which `effects` clearly follow `causes`. The best fit won't do, because
+ * multiples of the interval fit too.
+ */
+function findLag(causes: readonly number[], effects: readonly number[]): number | undefined {
   const [before, after] = [smoothed(causes), smoothed(effects)];
   const fits = Array.from({ length: Math.floor(causes.length / MIN_ROUNDS) + 2 }, (_, lag) =>
     correlation(before.slice(0, before.length - lag), after.slice(lag)),
@@ -78,15 +90,18 @@ function lagOf(causes: readonly number[], effects: readonly number[]): number | 
   for (const [lag, fit] of fits.entries()) {
     lowest = Math.min(lowest, fit);
     const [left = 1, right = 1] = [fits[lag - 1], fits[lag + 1]];
-    // A load that only rises or falls fits at every delay.
+    // Require a real peak, because a load that only rises or falls correlates at every lag.
     const isPeak = fit > left && fit >= right && fit - lowest >= MIN_CORRELATION;
-    // The top of a parabola through the three lies between two scrapes.
+    // Fit a parabola through the three points, because the true interval usually lies between two scrapes.
     if (lag >= MIN_LAG && fit >= least && isPeak) return lag + (right - left) / (2 * (2 * fit - left - right));
   }
   return undefined;
 }
 
-/** A scrape may fall into the middle of a wave, and one large burst must not outweigh many waves. */
+/**
+ * Adds neighboring steps, because a scrape may split a wave. The square root keeps one large burst from outweighing
+ * many waves.
+ */
 function smoothed(counts: readonly number[]): readonly number[] {
   return counts.map((count, at) => Math.sqrt(count + (counts[at - 1] ?? count)));
 }

@@ -1,10 +1,14 @@
-// Finds the resyncs of a Go controller. Each adds all keys in one moment, so it shows as a regular jump of workqueue_adds_total.
+// Finds a Go controller's resyncs. Each one queues all keys at once, so it shows up as a jump in workqueue_adds_total.
+//
+// Suppose that most scrapes add about 20 keys, and every twentieth adds 5,000. The gaps between those jumps give the
+// sync period, their size gives the objects, and the time until the queue is empty shows how long a resync takes. Bulk
+// changes cause jumps too, so we only accept ones that are regular and still going on.
 import { firstAdds, gapsOf, intervalOf, type LifeSteps, MIN_BATCH, quantile, type QueueStep, total } from "./steps.ts";
 
-/** A jump of the adds, and the steps until the queue is empty or the next jump comes. */
+/** A jump in the adds, with the steps until the queue is empty or the next jump comes. */
 export interface KeyBatch {
   readonly atSeconds: number;
-  /** The keys of the resync, including those that were still waiting, for which it added nothing. */
+  /** The keys in the resync, including those that were already queued and so weren't added again. */
   readonly keys: number;
   /** The keys that the jump added. */
   readonly added: number;
@@ -22,17 +26,23 @@ export interface Resyncs {
   readonly syncPeriodSeconds: number | undefined;
 }
 
-/** How many gaps between jumps are compared. Earlier ones may be from another sync period. */
+/** How many of the latest gaps between jumps we compare. Older ones may date from a different sync period. */
 const RECENT_GAPS = 10;
-/** The most periods since the last jump. controller-runtime skips the first resync after its start. */
+/**
+ * A pattern has ended after this many periods without a jump. It's more than two, because controller-runtime skips the
+ * first resync after startup.
+ */
 const LONGEST_SILENCE = 2.5;
 
-/** Without a `period`, detects the current one. With `onlyDeep`, a jump must fill the queue, which a wave of requeues does not. */
+/**
+ * Detects the current period unless `period` is given. With `onlyDeep`, a jump must fill the queue, which a wave of
+ * requeues doesn't.
+ */
 export function findResyncs(lives: readonly LifeSteps[], period: number | undefined, onlyDeep = false): Resyncs {
   const steps = lives.flat();
-  const byLife = (period === 0 ? [] : batchesOf(lives, period)).map((all) => (onlyDeep ? all.filter(fillsQueue) : all));
+  const byLife = (period === 0 ? [] : findJumps(lives, period)).map((all) => (onlyDeep ? all.filter(fillsQueue) : all));
   const jumps = byLife.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
-  const syncPeriodSeconds = period ?? regularGap(byLife.flatMap(gapsOf).slice(-RECENT_GAPS), intervalOf(steps));
+  const syncPeriodSeconds = period ?? findRegularGap(byLife.flatMap(gapsOf).slice(-RECENT_GAPS), intervalOf(steps));
   const none = { batches: [], jumps, perPeriod: 0, syncPeriodSeconds: period };
   if (!syncPeriodSeconds) return none;
   const periods = total(steps, "seconds") / syncPeriodSeconds;
@@ -46,7 +56,7 @@ export function findResyncs(lives: readonly LifeSteps[], period: number | undefi
     const hasLasted = (byLife.at(-1)?.length ?? 0) >= Math.min(RECENT_GAPS, due / 2);
     return isRegular && isCurrent && hasLasted ? { batches: jumps, jumps, perPeriod: 1, syncPeriodSeconds } : none;
   }
-  // kube-controller-manager waits up to twice its period.
+  // Expect fewer than half of the jumps, because kube-controller-manager waits up to twice its period.
   if (jumps.length <= Math.max(0, 0.4 * (periods - 1))) return none;
   return {
     batches: jumps,
@@ -60,11 +70,12 @@ export function fillsQueue({ steps: [first], added }: KeyBatch): boolean {
   return first !== undefined && first.depth - first.depthBefore > Math.max(MIN_BATCH, added / 4);
 }
 
-function batchesOf(lives: readonly LifeSteps[], periodSeconds: number | undefined): readonly (readonly KeyBatch[])[] {
+/** Finds each life's jumps: steps whose adds exceed the usual number by far more than random variation would. */
+function findJumps(lives: readonly LifeSteps[], periodSeconds: number | undefined): readonly (readonly KeyBatch[])[] {
   const steps = lives.flat();
   const adds = steps.map(firstAdds).toSorted((a, b) => b - a);
   const usual = quantile(adds, 0.25);
-  // The largest jumps may be bursts of changes.
+  // Don't take the very largest jump as the yardstick, because it may be a bulk change.
   const rank = periodSeconds === undefined ? 1 : Math.floor(total(steps, "seconds") / periodSeconds / 3);
   const jump = (adds[rank] ?? 0) - usual;
   const least = usual + Math.max(MIN_BATCH, 6 * Math.sqrt(usual), jump / 3);
@@ -94,7 +105,7 @@ function batchesOf(lives: readonly LifeSteps[], periodSeconds: number | undefine
 }
 
 /** Returns the usual gap in seconds, or undefined unless most gaps are about the same. */
-function regularGap(gaps: readonly number[], intervalSeconds: number): number | undefined {
+function findRegularGap(gaps: readonly number[], intervalSeconds: number): number | undefined {
   const median = quantile(gaps, 0.5);
   const regular = gaps.filter((gap) => Math.abs(gap - median) <= 0.1 * median + intervalSeconds);
   if (regular.length < Math.max(2, 0.7 * gaps.length)) return undefined;

@@ -1,3 +1,9 @@
+// Tells resyncs from waves of requeues, which both make a plain Go controller's adds jump at regular intervals.
+//
+// Suppose that 500 keys arrive every five minutes. That could be a five-minute sync period, or `RequeueAfter: 5m` on
+// objects that were all reconciled together at startup. A resync adds all keys at once and fills the queue, whereas
+// requeues trickle in at the pace at which they were requested. If the scrapes can't tell, we say so and ask for a
+// flag, because mistaking one for the other leads to harmful advice.
 import { roundedDuration } from "../library/base/index.ts";
 import type { Values } from "../library/tuning/index.ts";
 import { findRequeues, type RequeuePattern } from "./requeues.ts";
@@ -13,14 +19,14 @@ import {
   total,
 } from "./steps.ts";
 
-/** What adds keys to a queue at regular intervals: resyncs, requeues, or something that can be either. */
+/** The regular patterns in a queue's adds: resyncs, requeues, or bursts that could be either. */
 export interface Rhythm {
-  /** The resyncs, by the configured period if that is known. */
+  /** The resyncs, matched against the configured period if we know it. */
   readonly resyncs: Resyncs;
   /** The sync period that the history shows, whatever is configured. */
   readonly seenPeriodSeconds: number | undefined;
   readonly requeues: RequeuePattern | undefined;
-  /** Whether the apparent resyncs can also be waves of requeues. */
+  /** Whether the apparent resyncs could also be waves of requeues. */
   readonly isUnclear: boolean;
 }
 
@@ -60,7 +66,7 @@ export function findRhythm(
   const seen = areRequeues ? findResyncs(lives, undefined, true) : any;
   const delayed = total(steps, "requestedRequeues") + total(steps, "delayedAdds");
   const isUnclear = any.perPeriod > 0 && !areResyncs && !areRequeues && delayed > addedBy(any) / 2;
-  const inferred = inferredFrom(seen, steps, isUnclear);
+  const inferred = dropUncertainPeriod(seen, steps, isUnclear);
   return {
     ...inferred,
     ...(period !== undefined && { resyncs: findResyncs(lives, period, areRequeues) }),
@@ -68,8 +74,11 @@ export function findRhythm(
   };
 }
 
-/** A period that is really a requeue interval would lead to far more resyncs than today, so an uncertain one is dropped. */
-function inferredFrom(seen: Resyncs, steps: readonly QueueStep[], isUnclear: boolean): Omit<Rhythm, "requeues"> {
+/**
+ * Drops an uncertain period. If it's really a requeue interval, advice based on it would cause far more resyncs than
+ * today.
+ */
+function dropUncertainPeriod(seen: Resyncs, steps: readonly QueueStep[], isUnclear: boolean): Omit<Rhythm, "requeues"> {
   // The size of a wave of requeues is not the number of objects either.
   const counted = canBeRequeues(steps, seen) ? { ...seen, batches: [] } : seen;
   const resyncs = isUnclear || counted !== seen ? { ...counted, syncPeriodSeconds: undefined } : seen;
@@ -80,13 +89,19 @@ function addedBy({ jumps }: Resyncs): number {
   return jumps.reduce((sum, { added }) => sum + added, 0);
 }
 
-/** Requeues come back at the pace at which they were requested. So only a jump that is larger than any such burst is not a wave of them. */
+/**
+ * Whether enough requeues were ever requested within two steps to explain an average jump. They come back at the same
+ * pace, so they can't make a larger one.
+ */
 function canBeRequeues(steps: readonly QueueStep[], resyncs: Resyncs): boolean {
   const bursts = steps.map((step, at) => step.requestedRequeues + (steps[at - 1]?.requestedRequeues ?? 0));
   return quantile(bursts, 0.999) >= addedBy(resyncs) / resyncs.jumps.length;
 }
 
-/** Whether many jumps spread over several scrapes. A resync adds its keys within milliseconds, so it hardly ever does. */
+/**
+ * Whether over a quarter of the jumps spill into a neighboring scrape. A resync hardly ever does, because it adds its
+ * keys within milliseconds.
+ */
 function comesGradually(steps: readonly QueueStep[], { jumps }: Resyncs): boolean {
   const places = new Map(steps.map((step, at) => [step, at]));
   const usual = quantile(steps.map(firstAdds), 0.25);
@@ -98,7 +113,9 @@ function comesGradually(steps: readonly QueueStep[], { jumps }: Resyncs): boolea
   return divided.length > jumps.length / 4;
 }
 
-/** Whether a jump came one period after the first list, as requeues do. The first resync comes after two. */
+/**
+ * Whether a jump came one period after the first list, as requeues do. The first resync only comes after two periods.
+ */
 function followsFirstList(
   processes: readonly (readonly QueueScrape[])[],
   { jumps, syncPeriodSeconds }: Resyncs,
@@ -111,12 +128,14 @@ function followsFirstList(
   });
 }
 
-/** Informers deviate by a tenth, and scrapes add their own error. */
+/**
+ * Allows 15% plus one scrape interval, because informers jitter their period by 10%, and scrapes add their own error.
+ */
 function isCloseTo(seen: number | undefined, expected: number | undefined, interval: number): boolean {
   return seen !== undefined && expected !== undefined && Math.abs(seen - expected) <= 0.15 * expected + interval;
 }
 
-/** Says where the history disagrees with the flags, and where it needs one. */
+/** Returns notes on where the history contradicts the flags, or is ambiguous without one. */
 export function contradictions(
   { seenPeriodSeconds: seen, requeues, isUnclear }: Rhythm,
   known: Partial<Values>,

@@ -1,4 +1,8 @@
-// Reads the series of one controller and of its process, and joins them into scrapes.
+// Reads the series of one controller and its process, and joins them into scrapes.
+//
+// Which metrics exist depends on the framework. For example, a client-go controller has no error counter, so we read
+// workqueue_retries_total instead. In a scrape, a missing queue counter becomes 0, but a missing `RecentSeries` column
+// stays undefined, so that callers can tell "none" from "unknown".
 import {
   type Inputs,
   inputsFrom,
@@ -19,14 +23,15 @@ export const LONGEST_RUNNING = "workqueue_longest_running_processor_seconds";
 
 type HistoryQuery = (selection: MetricSelection) => Promise<readonly PromSeries[]>;
 
-/** Prefers the settings of the replica `instance`. */
+/** Reads the settings that the controller exports, preferably from the replica `instance`. */
 export async function readGauges(reader: SeriesReader, instance?: string): Promise<Inputs> {
   const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
     inputsFrom(metric, { [name]: await reader.gauge(reader.controllerMetric(metric), instance) });
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
   const objects = await input("objects", resyncObjects.name);
-  // go/stalewatch exports the period too, but neither of these. Prometheus may drop one of them.
+  // Detect the TypeScript library. The Go package exports the period too, but neither of these two. We check both,
+  // because Prometheus may drop one.
   const isLibrary =
     period.syncPeriodSeconds !== undefined &&
     (objects.objects ?? (await reader.gauge(reader.controllerMetric(TRIGGERS)))) !== undefined;
@@ -44,7 +49,7 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
   };
 }
 
-/** Reads what go/stalewatch expects of a resync. Undefined without that package, and before its first reconcile. */
+/** Reads the Go package's estimate of a resync. Undefined without that package, or before the first reconcile. */
 export async function readEstimate(reader: SeriesReader): Promise<Inputs | undefined> {
   const objects = await reader.gauge(reader.controllerMetric(ESTIMATED_OBJECTS));
   if (objects === undefined) return undefined;
@@ -68,7 +73,7 @@ async function histogramPart(
 ): Promise<readonly PromSeries[]> {
   const classic = await history(select(`${metric}_${part}`));
   if (classic.length > 0) return classic;
-  // An engine without native histograms would reject the function.
+  // Check that the metric exists first, because an engine without native histograms would reject the function.
   const stored = await history(around(select(metric), (promql) => `count without () (${promql})`));
   return stored.length > 0 ? await history(around(select(metric), (promql) => `histogram_${part}(${promql})`)) : [];
 }
@@ -125,17 +130,23 @@ export async function readSkips(reader: SeriesReader, points: number): Promise<R
   return counter ? { skips: await reader.history(reader.processMetric(counter), points) } : {};
 }
 
-/** The oldest minor version among the replicas. Only the programs of Kubernetes export one. */
+/** Returns the oldest Kubernetes minor version among the replicas. Only Kubernetes's own components export one. */
 export async function readKubernetesMinor(reader: SeriesReader): Promise<number | undefined> {
   const builds = await reader.instant(reader.processMetric("kubernetes_build_info"));
   const minors = builds.flatMap(({ labels }) => /^v1\.(\d+)\./.exec(labels["git_version"] ?? "")?.[1] ?? []);
   return minors.length > 0 ? Math.min(...minors.map(Number)) : undefined;
 }
 
-/** Containers that serve the metrics of another one. The label `container` of a target names the one with the scraped port. */
+/**
+ * Matches sidecars that proxy another container's metrics. A target's `container` label then names the proxy, not the
+ * controller.
+ */
 const METRICS_PROXY = /^proxy$|(^|-)(rbac|o?auth2?|metrics)-proxy(-|$)/;
 
-/** Returns the share of throttled CPU periods of each container in which a replica may run. The kubelet exports them by pod. */
+/**
+ * Returns the share of throttled CPU periods for each container that may be running a replica, from the kubelet's
+ * metrics.
+ */
 async function readThrottling(reader: SeriesReader, usedCores = 0): Promise<readonly number[]> {
   const replicas = reader.replicas.filter(({ labels }) => labels["pod"]);
   if (replicas.length === 0) return [];
@@ -151,7 +162,7 @@ async function readThrottling(reader: SeriesReader, usedCores = 0): Promise<read
     const mayContain = (container: string | undefined): boolean => {
       if (target && !METRICS_PROXY.test(target)) return container === target;
       const used = usage.find((one) => isInPod(one) && one.labels["container"] === container)?.samples[0]?.[1];
-      // A container that uses much less CPU than the process does not contain it.
+      // A container that uses far less CPU than the process can't be the one that runs it.
       return (!target || container !== target) && (used ?? Infinity) >= usedCores / 2;
     };
     return shares.flatMap((one) =>
@@ -174,7 +185,7 @@ export async function readSeries(reader: SeriesReader, points: number, isLibrary
   const history: HistoryQuery = (selection) => reader.history(selection, points);
   const adds = await history(reader.queueMetric("workqueue_adds_total"));
   const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
-  // A metric that was dropped or replaced within the history is absent now, not 0.
+  // Treat a metric that was dropped or replaced during the history as absent, rather than as 0.
   const current: HistoryQuery = async (selection) => {
     const series = await history(selection);
     return series.some(({ samples }) => lastTimeOf(samples) >= end) ? series : [];
@@ -219,7 +230,7 @@ export function sameInstance(series: readonly PromSeries[], other: PromSeries | 
   return series.find(({ labels }) => labels["instance"] === other?.labels["instance"]);
 }
 
-/** Joins the series of one process by time. Omits scrapes that have not measured the work. */
+/** Joins one process's series by time, and skips scrapes that lack the work duration. */
 export function scrapesOf(adds: PromSeries, series: QueueSeries, recent: RecentSeries): readonly QueueScrape[] {
   const byTime = (all: QueueSeries | RecentSeries): (readonly [string, ReadonlyMap<number, number>])[] =>
     Object.entries(all).map(([name, column]) => [name, new Map(sameInstance(column, adds)?.samples)]);

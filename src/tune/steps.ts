@@ -1,8 +1,13 @@
-// Turns the scrapes of a process into steps, which hold the increases between two of them.
+// Turns raw scrapes into the two units that the rest of this folder works with.
+//
+// A step holds the increases between two consecutive scrapes: if the adds go from 1,000 to 1,060 in 30 s, that step has
+// 60 adds. A life is an unbroken series of scrapes from one process. A restart, a missed scrape or a different worker
+// count starts a new life, so that no step spans a counter reset.
 
 /**
- * The counters of one process. Those that it does not export are 0. Only the library counts `resyncs`, `requeues` and `changes`, which
- * include the requeues. `delayedAdds` is for queues of client-go, which count neither errors nor requested requeues.
+ * The counters that every scrape has, with 0 for any that the process doesn't export. Only the TypeScript library
+ * counts `resyncs`, `requeues` and `changes`, and its `changes` include the requeues. `delayedAdds` is for client-go
+ * queues, which count neither errors nor requested requeues.
  */
 const counters = [
   "adds",
@@ -19,8 +24,8 @@ const counters = [
 type Counters = Readonly<Record<(typeof counters)[number], number>>;
 
 /**
- * Counters that are read for the latest scrapes only, and absent if the process does not export them. Those from `skips` on belong to
- * the controller, and the others to all controllers in the process.
+ * Counters that we only read for recent scrapes, and that are absent if the process doesn't export them. Those from
+ * `skips` onward belong to the controller. The others cover all controllers in the process.
  */
 const processCounters = [
   "processWorkSeconds",
@@ -44,7 +49,10 @@ const processCounters = [
   "countedResyncs",
 ] as const;
 export type ProcessCounter = (typeof processCounters)[number];
-/** Adds two gauges: the keys that don't have a low priority, and the age of the oldest running reconcile. */
+/**
+ * The counters above, plus two gauges: the queued keys that aren't low priority, and the age of the oldest running
+ * reconcile.
+ */
 export type RecentColumn = ProcessCounter | "urgentDepth" | "longestRunning";
 
 export interface QueueScrape extends Counters, Readonly<Partial<Record<RecentColumn, number>>> {
@@ -63,6 +71,7 @@ export interface QueueStep extends QueueScrape {
 /** The steps of one process, without a gap. */
 export type LifeSteps = readonly QueueStep[];
 
+/** How many scrapes we normally need to measure a controller: an hour at 30 s. */
 export const MIN_SCRAPES = 120;
 /** Enough to call even a short or bursty queue overloaded: ten minutes at 30 s. */
 export const OVERLOAD_SCRAPES = 20;
@@ -71,7 +80,7 @@ export function presentSteps(interval: number): number {
   return Math.min(OVERLOAD_SCRAPES - 1, Math.max(3, Math.ceil(180 / interval)));
 }
 
-/** How far back the wait and the calls are judged. */
+/** How far back we look for waits and API calls. */
 export const HOUR = 3_600;
 
 export function lastHour(steps: readonly QueueStep[]): readonly QueueStep[] {
@@ -103,12 +112,12 @@ function haveOtherWorkers(a: QueueScrape, b: QueueScrape): boolean {
   return Boolean(a.workers && b.workers && a.workers !== b.workers);
 }
 
-/** Leaves out the processes up to the last one that had another number of workers than those that run now. */
+/** Drops the processes up to the last one whose worker count differs from that of the running ones. */
 export function sinceWorkerChange(processes: readonly (readonly QueueScrape[])[]): readonly (readonly QueueScrape[])[] {
   const lastScrapes = processes.flatMap((life) => life.slice(-1));
   const end = endOf(lastScrapes);
   const latest = processes.filter((life) => life.at(-1)?.atSeconds === end);
-  // Unless a new process may have replaced it, a replica that has missed two scrapes still runs.
+  // A replica that missed up to two scrapes counts as running, unless a new process may have replaced it.
   const hasNewProcess = latest.some(({ length }) => length < OVERLOAD_SCRAPES);
   const runningSince = hasNewProcess ? end : (latest[0]?.at(-3)?.atSeconds ?? end);
   const running = lastScrapes.filter(({ atSeconds, workers }) => atSeconds >= runningSince && workers);
@@ -117,9 +126,12 @@ export function sinceWorkerChange(processes: readonly (readonly QueueScrape[])[]
   return processes.filter((life) => endOf(life) > change);
 }
 
-/** Returns the steps after the first list, whose reconciles often do more than later ones. Omits the time as a standby. */
+/**
+ * Returns the steps after the first list, whose reconciles often do more work than later ones. That also omits any time
+ * as a standby.
+ */
 export function stepsOf(life: readonly QueueScrape[]): LifeSteps {
-  // A scrape may fall into the middle of the list. By the end of the first reconcile, all of it has been added.
+  // A scrape may land in the middle of the list, but all of it has been queued by the time that a reconcile finishes.
   const firstList = life.find(({ reconciles }) => reconciles > 0)?.adds ?? Infinity;
   return allStepsOf(life.filter(({ reconciles }) => reconciles >= firstList));
 }
@@ -137,6 +149,7 @@ export function allStepsOf(life: readonly QueueScrape[]): LifeSteps {
   });
 }
 
+/** Whether more than `MIN_BATCH` keys were queued in about 90% of the steps. */
 export function isAlwaysDeep(steps: readonly QueueStep[]): boolean {
   return (
     quantile(
@@ -146,7 +159,10 @@ export function isAlwaysDeep(steps: readonly QueueStep[]): boolean {
   );
 }
 
-/** Estimates the number of workers: while keys wait, all are busy. Undefined if keys never waited. */
+/**
+ * Estimates the worker count from the steps with a backlog, in which all workers must have been busy. Undefined if
+ * there are none.
+ */
 export function workersOf(steps: readonly QueueStep[]): number | undefined {
   const busy = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > MIN_BATCH);
   return Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;

@@ -1,6 +1,10 @@
-// Measures how long changes waited for a worker. Suppose that a push changed 200 objects twenty minutes ago, and the last of them waited
-// nine minutes. The queue is empty now and the hour's average is harmless, so this looks at every step, and keeps the worst backlog.
-// The libraries count the wait of changes. Otherwise, the histogram covers all keys, and the wait of a resync has to be told apart.
+// Measures how long changes waited for a worker.
+//
+// Suppose that a push changed 200 objects twenty minutes ago, and the last of them waited nine minutes. The queue is
+// empty now and the hour's average is harmless, so we look at every step of the last hour, and keep the worst backlog.
+//
+// Our libraries count the wait of changes separately. Other controllers have one histogram for all keys, so we have to
+// recognize resyncs, whose wait only matters if changes were queued behind them.
 import { type Backlog, type MeasuredWait, SHORTEST_SHARE, type Values } from "../library/tuning/index.ts";
 import { describeSteps, firstListOf } from "./pressure.ts";
 import type { Resyncs } from "./resyncs.ts";
@@ -26,7 +30,10 @@ interface StepWait {
   readonly count: number;
 }
 
-/** Undefined if the process exports no wait. A restart ends what is remembered, because it may have brought the fix. */
+/**
+ * Returns undefined if the process doesn't export its waits. Only looks at one life, because a restart may have brought
+ * the fix.
+ */
 export function measureWait(
   life: readonly QueueScrape[],
   known: Partial<Values>,
@@ -36,7 +43,7 @@ export function measureWait(
   const isCounted = steps.some((step) => step.changeWaitSeconds !== undefined && step.changeWaits !== undefined);
   if (!isCounted && steps.every(({ waits }) => waits === undefined)) return undefined;
   const all = steps.flatMap((step, at) => (isCounted ? changeWait(step) : keyWait(step, steps[at - 1], known)));
-  // A wait that began before the first list ended is a part of the start.
+  // A wait that began before the first list was done is part of startup.
   const listed = stepsOf(life)[0]?.atSeconds ?? Infinity;
   const afterStart = all.filter(({ step, seconds }) => step.atSeconds - seconds >= listed);
   const bursts = isCounted ? new Map<QueueStep, ApparentResync>() : findBursts(steps, life, known, resyncs);
@@ -70,7 +77,10 @@ function changeWait(step: QueueStep): readonly StepWait[] {
   return count ? [{ step, seconds: changeWaitSeconds / count, count }] : [];
 }
 
-/** In a priority queue, changes overtake resyncs, so they only wait for the keys that don't have a low priority. */
+/**
+ * Estimates the wait of changes from the histogram of all keys. In a priority queue they overtake resyncs, so they only
+ * wait for keys that aren't low priority.
+ */
 function keyWait(
   step: QueueStep,
   before: QueueStep | undefined,
@@ -87,7 +97,10 @@ function keyWait(
 /** Slow reconciles also leave steps in which none ends, so a stall must last this many times their mean duration. */
 const STALL_DURATIONS = 3;
 
-/** A histogram only has the waits that have ended. While every worker is blocked, the keys have waited at least that long. */
+/**
+ * Returns the wait so far if all workers are blocked. The histogram doesn't show it, because it only has waits that
+ * have ended.
+ */
 function stalledWait(steps: readonly QueueStep[]): StepWait | undefined {
   const moved = steps.findLastIndex(
     ({ reconciles, waits, depthBefore }) => reconciles > 0 || waits || depthBefore <= 0,
@@ -135,14 +148,17 @@ function findBursts(
   return bursts;
 }
 
-/** A resync comes no sooner than about a period after the start. It adds every object, and only objects that the queue has seen before. */
+/**
+ * Whether a burst is plausible as a resync: about a period has passed since startup, and it has most of the first
+ * list's keys, but not many more than the queue has ever seen.
+ */
 function couldBeResync(life: readonly QueueScrape[], start: number, added: number, period = 0): boolean {
   const isDue = start - (life[0]?.atSeconds ?? 0) >= SHORTEST_SHARE * period;
   const seenBefore = life.findLast(({ atSeconds }) => atSeconds < start)?.adds ?? Infinity;
   return isDue && added >= Math.max(MIN_BATCH, 0.7 * (firstListOf(life) ?? 0)) && added <= 1.2 * seenBefore;
 }
 
-/** The runs of steps from an empty queue to the next. */
+/** Splits the steps wherever the queue was empty. */
 function backlogsIn(steps: readonly QueueStep[]): readonly (readonly QueueStep[])[] {
   const runs: QueueStep[][] = [];
   for (const step of steps) {
@@ -152,7 +168,10 @@ function backlogsIn(steps: readonly QueueStep[]): readonly (readonly QueueStep[]
   return runs;
 }
 
-/** Describes the time in which the worst wait built up. A library counts a wait only when its reconcile ends, so that time is included. */
+/**
+ * Describes the period in which the worst wait built up. That includes one reconcile's duration, because our libraries
+ * only count a wait when its reconcile ends.
+ */
 function describeBacklog(
   { step, seconds }: StepWait,
   steps: readonly QueueStep[],

@@ -1,4 +1,8 @@
-// Reads where the workers' time goes, from the counters by cause and by requeue interval that both libraries export.
+// Reads where the workers' time goes, from the per-cause and per-interval counters that both libraries export.
+//
+// Suppose that the `poll` interval's work counter grew by 1,800 s in ten minutes. Polling then keeps three workers
+// busy, which we can read off instead of inferring it. Users may drop any of these metrics, so we check that each
+// exists before we take its absence for zero.
 import { oneLine } from "../library/base/index.ts";
 import {
   cacheName,
@@ -41,7 +45,10 @@ interface WorkCounters {
   readonly seconds: number;
 }
 
-/** Compares the counters of one process at both ends of a time in which it has not restarted. */
+/**
+ * Subtracts one process's counters at `atSeconds - seconds` from those at `atSeconds`. It must not have restarted in
+ * between.
+ */
 export async function readWork(
   reader: SeriesReader,
   instance: string | undefined,
@@ -58,7 +65,7 @@ export async function readWork(
     LENGTH,
     `(${DELAY}|${LATENESS})_(sum|count)`,
   ];
-  // One window covers every time that can be asked for, so that all controllers can share the query.
+  // Use one window that covers any time that we may be asked for, so that all controllers can share the query.
   const recent = (promql: string): string => `${promql}${reader.window(MIN_SCRAPES + 3)}`;
   const histories = [
     ...(await reader.instant(around(reader.controllerMetric("", `__name__=~"${names.join("|")}"`), recent))),
@@ -87,7 +94,7 @@ export async function readWork(
   };
 }
 
-/** Series that match together are copies, as from two replicas of Prometheus. */
+/** Takes the maximum if several series match, because they're duplicates, as from two Prometheus replicas. */
 function readingOf(series: readonly PromSeries[]): CounterReading {
   return (metric, wanted) => {
     const matchers = Object.entries({ __name__: metric, ...wanted });
@@ -138,7 +145,10 @@ function changesOf(series: readonly PromSeries[], { increase, exists, seconds }:
   return [...found.values()];
 }
 
-/** A delay includes up to a tenth of jitter. If it differs by more, objects have lengths of their own. */
+/**
+ * A requeue delay includes up to 10% jitter. If the mean is further from the declared interval, objects are overriding
+ * it.
+ */
 const JITTER = 0.11;
 
 function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name: string): readonly Work[] {
@@ -147,11 +157,11 @@ function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name
     outcomes.reduce((sum, outcome) => sum + reading(REQUEUES, { ...labels, outcome }), 0);
   const objects = Math.max(0, total(`${DELAY}_count`, labels) - ended(total, "fired", "superseded", "dropped"));
   const fired = ended(increase, "fired");
-  // Objects differ, so a mean needs a whole round of them.
+  // Objects differ, so use the totals since startup unless the window covers a whole round of them.
   const round = fired >= objects ? increase : total;
   const delay = meanOf(increase, DELAY, labels) ?? meanOf(total, DELAY, labels);
   const firedShare = ratio(ended(round, "fired"), ended(round, "fired", "superseded"));
-  // If Prometheus drops the counter of those that have ended, all requests would seem to wait still.
+  // Without requeues_total, every requeue that was ever requested would seem to be still pending.
   if (!delay || objects + fired === 0 || !exists(REQUEUES)) return [];
   const length = total(LENGTH, labels);
   const isDeclared = Math.abs(delay - length) <= JITTER * length;
@@ -168,20 +178,23 @@ function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name
       },
       reconcilesPerSecond: ratio(fired, seconds) ?? 0,
       busyWorkers: isTimed ? ratio(increase(SECONDS, labels), seconds) : null,
-      reconcileSeconds: isTimed ? durationOf(round, increase, labels) : null,
+      reconcileSeconds: isTimed ? chooseDuration(round, increase, labels) : null,
       waitSeconds: meanOf(increase, LATENESS, labels),
     },
   ];
 }
 
-/** The mean over a whole round, unless reconciles have clearly become slower since. */
-function durationOf(round: CounterReading, increase: CounterReading, labels: PromSeries["labels"]): number | null {
+/** Returns the mean over a whole round, unless at least 30 recent reconciles took more than twice as long. */
+function chooseDuration(round: CounterReading, increase: CounterReading, labels: PromSeries["labels"]): number | null {
   const usual = ratio(round(SECONDS, labels), round(RECONCILES, labels));
   const recent = ratio(increase(SECONDS, labels), increase(RECONCILES, labels));
   return increase(RECONCILES, labels) >= 30 && (recent ?? 0) > 2 * (usual ?? 0) ? recent : usual;
 }
 
-/** The model has one interval for all objects, whose reconciles are like those of a resync. It takes any others for changes. */
+/**
+ * Maps the busiest requeue interval onto the model, which knows only one. It must cover nearly all objects, fire often
+ * enough, and have reconciles that take about as long as a resync's. Other intervals count as changes.
+ */
 export function inputsOfWork(work: readonly Work[], { objects = Infinity, ...values }: Partial<Values>): Inputs {
   const requeues = work.filter(({ interval }) => interval !== null);
   const [main] = requeues.toSorted((a, b) => b.reconcilesPerSecond - a.reconcilesPerSecond);
