@@ -1,3 +1,11 @@
+// Remembers the outcome of each Job that `stalewatch wait` is waiting for.
+//
+// A cache can't do that: with `ttlSecondsAfterFinished: 0`, a Job disappears the moment that it finishes. So we follow
+// the watch events, and keep each outcome until we exit.
+//
+// Around a command such as `helm upgrade`, Jobs that already existed don't count, and a new Job replaces an older one
+// with the same name, as happens when Helm recreates a hook. `commandHasEnded` forgets Jobs that were deleted
+// unfinished.
 import type { InformerEvent, InformerHandler } from "../../library/cache/index.ts";
 import {
   controllerOf,
@@ -10,7 +18,10 @@ import {
 } from "../../library/kube/index.ts";
 import { annotationNames, conditionOf, isRunOfCronJob } from "../../cluster/objects/index.ts";
 
-/** `deleted`: before it had finished. `lost`: deleted while no watch was open, so it may have finished before. */
+/**
+ * `deleted`: it was deleted before it finished. `lost`: it was deleted while no watch was open, so it may have finished
+ * first.
+ */
 type Outcome = "succeeded" | "failed" | "deleted" | "lost";
 
 export interface AwaitedJob {
@@ -22,23 +33,26 @@ export interface AwaitedJob {
   readonly isGone?: boolean;
 }
 
-/** Names or labels. With neither, all Jobs count that no CronJob has scheduled. */
+/** Selects Jobs by name or by label. With neither, it selects all Jobs except a CronJob's scheduled runs. */
 export interface JobSelection {
   readonly names: readonly string[];
   readonly selector?: string | undefined;
 }
 
-/** Keeps the outcome of each selected Job. A cache does not: a TTL of 0 removes a Job in the moment in which it finishes. */
+/** The selected Jobs of one namespace, by name. */
 export class AwaitedJobs {
   readonly #jobs: Map<string, AwaitedJob> = new Map();
   readonly #isSelected: (job: DeepReadonly<Job>) => boolean;
-  /** The UIDs of the Jobs that are older than a command. They are followed, but do not count. */
+  /** The UIDs of Jobs that existed before the command started. We follow them, but they don't count. */
   readonly #older: Set<string> = new Set();
-  /** By name, the UID of each Job that the API server has shown before the watch. */
+  /**
+   * The UIDs, by name, of Jobs that a live read showed before the watch did. Until the watch catches up, we ignore its
+   * events for earlier Jobs with that name.
+   */
   readonly #expected: Map<string, string> = new Map();
   #phase: "before command" | "during command" | "without command";
 
-  /** With `isAroundCommand`, only Jobs count that are created after `commandStarts`, and of each name the newest. */
+  /** With `isAroundCommand`, only Jobs created after `commandStarts` count, and only the newest of each name. */
   constructor(selection: JobSelection, isAroundCommand: boolean) {
     this.#isSelected = matcherOf(selection);
     this.#phase = isAroundCommand ? "before command" : "without command";
@@ -49,7 +63,10 @@ export class AwaitedJobs {
     this.#phase = "during command";
   }
 
-  /** From now on, the `existing` Jobs count whatever their age. Of the others, only new ones count that were not given up. */
+  /**
+   * From now on, the `existing` Jobs count regardless of their age. Other Jobs only count if they're new and weren't
+   * deleted unfinished.
+   */
   commandHasEnded(existing: readonly DeepReadonly<Job>[]): void {
     this.#phase = "without command";
     for (const job of existing) {
@@ -78,7 +95,7 @@ export class AwaitedJobs {
     const { name, uid } = event.object.metadata;
     const known = this.#jobs.get(name);
     if (!known && !this.#isSelected(event.object)) return;
-    // Only a list can show a successor without the deletion, and only a deletion can be undecodable.
+    // We missed the Job's end if a relist shows a new Job in its place, or if we can't decode its deletion event.
     const isLost = (known?.job !== undefined && known.job.metadata.uid !== uid) || isUndecodable(event.object);
     if (known?.outcome) {
       if (isLost || event.type === "delete") this.#jobs.set(name, { ...known, isGone: true });

@@ -1,3 +1,8 @@
+// Watches the awaited Jobs for `stalewatch wait`, and prints their progress.
+//
+// Suppose that a migration Job fails. Its outcome comes straight from the Job watch, but the explanation needs its pod,
+// Events and log, which can arrive a moment later. So callers poll with the cheap `look`, and call `lookAfterSettling`
+// before they give a verdict. Findings come from the same checks as in `stalewatch jobs`.
 import { type Env, sleep, version } from "../../library/base/index.ts";
 import { type Cluster, isFinishedPod, resources } from "../../library/kube/index.ts";
 import type { FeatureOptions } from "../../reports/index.ts";
@@ -29,15 +34,15 @@ export interface WaitContext {
   readonly env: Env;
 }
 
-/** Returns whose Job it is, if it is not that of the command. */
+/** Returns who a Job belongs to, unless it's the command's own. */
 type OtherPartyOf = (state: JobState) => string | undefined;
 
-/** Between two checks for a change, which cause no requests. */
+/** How often to check for changes. That only reads the caches, so it sends no requests. */
 export const LOOK_INTERVAL_MS = 250;
-/** How long the end waits for the pods, Events and logs that explain it. */
+/** How long the final report waits for the pods, Events and logs that explain the result. */
 const EXPLAIN_MS = 10_000;
 
-/** Says where the awaited Jobs are, and prints each change. Results come from the watch of Jobs, and findings from `stalewatch jobs`. */
+/** Combines each awaited Job's outcome with its pods and its finding. */
 export class Observer {
   readonly #request: WaitRequest;
   readonly #context: WaitContext;
@@ -48,7 +53,10 @@ export class Observer {
   readonly #changes: Changes;
   /** Monotonic time. */
   readonly #startedAt: number;
-  /** The elapsed time at which each current kind of finding was first seen. Undefined before the first look. */
+  /**
+   * When we first saw each current finding, as elapsed time. An entry ends when its finding does. Undefined before the
+   * first look.
+   */
   #firstSights: ReadonlyMap<string, number> | undefined;
   #lastLook: Look | undefined;
 
@@ -99,13 +107,13 @@ export class Observer {
     return this.#context.env.clock.monotonic() - this.#startedAt;
   }
 
-  /** A part of the first list could contain only the Jobs that have succeeded. */
+  /** Whether the first list of Jobs is complete. A partial one might contain only the Jobs that succeeded. */
   hasListed(): boolean {
     const { caches } = this.#monitor.source;
     return caches.of(resources.jobs).some((cache) => cache.hasSynced()) && caches.haveDelivered;
   }
 
-  /** Jobs and pods have separate watches, and the checks run after both. */
+  /** Takes a fresh look once pods, checks and logs have caught up with the Jobs, which have a separate watch. */
   async lookAfterSettling({ isQuiet = false }: { readonly isQuiet?: boolean } = {}): Promise<Look> {
     const { signal, env } = this.#context;
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
@@ -115,7 +123,7 @@ export class Observer {
     return isQuiet ? this.#read() : this.look();
   }
 
-  /** Also prints the gaps that are too recent for a line of progress. */
+  /** Prints all current gaps, even those that are too recent for a progress line. */
   printGaps(): void {
     this.#progress.printGaps(this.#elapsedMs());
   }
@@ -132,7 +140,10 @@ export class Observer {
     return gaps.some(({ what }) => what === pluralOf(resources.jobs));
   }
 
-  /** The pods of a failed Job have ended or are being deleted. A cache that shows another one is behind. */
+  /**
+   * Whether the pod cache has caught up. A failed Job's pods have all ended or are being deleted, so any other state is
+   * stale.
+   */
   #knowsFailedPods(): boolean {
     return this.#awaited.list().every(({ job, outcome }) => {
       const pods =
@@ -141,7 +152,10 @@ export class Observer {
     });
   }
 
-  /** Prints what has changed. Returns the last look, with its ages, unless something has changed or a deadline has passed. */
+  /**
+   * Prints what has changed, and returns the current state. If nothing changed and no deadline passed, it returns the
+   * previous look, including its old ages.
+   */
   look(): Look {
     const last = this.#changes.take() ? undefined : this.#lastLook;
     if (last && !last.jobs.some((state) => this.#hasPassedDeadline(state))) {
@@ -153,7 +167,10 @@ export class Observer {
     return look;
   }
 
-  /** Whether time alone has made its finding worth a line, or a reason to give up. The thresholds of checks cause an evaluation instead. */
+  /**
+   * Whether time alone has made the Job's finding worth printing, or a reason to give up. The checks' own thresholds
+   * don't need this, because they trigger an evaluation.
+   */
   #hasPassedDeadline({ finding, seenSeconds }: JobState): boolean {
     if (!finding) return false;
     const older = aged(finding, this.#context.env.clock.now());
@@ -180,12 +197,14 @@ export class Observer {
       const failedLog = finding && this.keptLogs?.explain(finding).log;
       return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
     });
-    // The report adds failed lookups, but also Jobs whose lookup is merely in progress.
+    // Take only failed lookups from the report, because it also lists Jobs whose lookup is still in progress.
     const unread = [...gaps.list(), ...report.unread.filter(({ required }) => !required)];
     return { jobs, unread, outage: report.outage };
   }
 
-  /** A warning that is older than the command counts as always seen. */
+  /**
+   * Records when each finding first appeared. One that was already a warning at the first look counts as seen forever.
+   */
   #noteSights(findings: readonly Finding[]): void {
     const before = this.#firstSights;
     const elapsedMs = this.#elapsedMs();

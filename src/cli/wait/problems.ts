@@ -1,25 +1,34 @@
+// Decides which findings make `stalewatch wait --fail-fast` give up.
+//
+// The checks' thresholds are meant for alerts, and are longer than most pipelines can wait. If an image tag doesn't
+// exist, retrying won't help, so we give up at once. A missing ServiceAccount gets 30 s, because it may be part of the
+// same rollout. A full cluster may free up, so that only counts once it becomes a warning.
 import { type CheckId, type Finding, needsAttention, type ThresholdRule } from "../../cluster/findings/index.ts";
 
-// Decides which findings end a wait. Thresholds are made for alerts, and are longer than most pipelines.
-
-/** A healthy Job passes through younger findings, such as a finished pod that is not counted yet. */
+/** Healthy Jobs have findings for a few seconds too, for example when a finished pod hasn't been counted yet. */
 const PASSING_SECONDS = 5;
 /** A Secret, a ServiceAccount or a claim that is applied together with its Job may arrive after it. */
 const ROLLOUT_SECONDS = 30;
 
-/** A Job that is about to fail may still succeed, and its failure ends the wait anyway. */
+/**
+ * Turns off the early crash-loop warning. A Job that's about to fail may still succeed, and if it doesn't, that ends
+ * the wait anyway.
+ */
 export const NO_EARLY_WARNING: ThresholdRule = { check: "crash-loop", ages: {}, isAgeOnly: true };
 
 interface Lasting {
   readonly check: CheckId;
-  /** From the error on. 0 only if the evidence is certain. */
+  /** How long the error must have lasted. Only use 0 if the evidence is certain. */
   readonly afterSeconds: number;
-  /** Default to all. */
+  /** If either list is omitted, any value matches. */
   readonly reasons?: readonly string[];
   readonly details?: readonly Finding["detail"][];
 }
 
-/** Problems that no retry ends. A full quota, a full cluster, a rate limit and a webhook that does not respond are not among them. */
+/**
+ * Problems that no retry will fix. A full quota, a full cluster, a rate limit and an unresponsive webhook aren't
+ * listed, because they can pass.
+ */
 const LASTING: readonly Lasting[] = [
   { check: "image-pull", afterSeconds: 0, reasons: ["InvalidImageName", "ErrImageNeverPull"] },
   { check: "image-pull", afterSeconds: 0, details: ["NotFound", "WrongPlatform"] },
@@ -40,12 +49,15 @@ const LASTING: readonly Lasting[] = [
   { check: "kueue-inadmissible", afterSeconds: ROLLOUT_SECONDS, reasons: ["QueueNotFound", "ExceedsMaxQuota"] },
 ];
 
-/** Their age is that of the pod, because the status of a container does not say since when it has an error. */
+/**
+ * These findings report the pod's age, because a container's status doesn't say when its error began. We use the time
+ * since we first saw them instead.
+ */
 const AGED_BY_POD: ReadonlySet<CheckId> = new Set<CheckId>(["image-pull", "container-config"]);
 
 /**
- * Whether `--fail-fast` ends at this finding: its problem is lasting, or has become a warning. `seenSeconds` is how long the command has
- * seen it.
+ * Whether `--fail-fast` should give up on this finding, because its problem won't go away or has become a warning.
+ * `seenSeconds` is how long we've been seeing it.
  */
 export function needsPerson(finding: Finding, seenSeconds: number): boolean {
   const { check, reason, detail, severity, ageSeconds, silencedUntil } = finding;
@@ -63,7 +75,7 @@ export function needsPerson(finding: Finding, seenSeconds: number): boolean {
   );
 }
 
-/** Whether it is more than a moment in the life of a healthy Job. */
+/** Whether the finding is more than a passing state of a healthy Job. */
 export function isNotable(finding: Finding): boolean {
   return finding.state !== "pending" || (finding.ageSeconds ?? 0) >= PASSING_SECONDS || needsPerson(finding, 0);
 }

@@ -14,11 +14,16 @@ export interface Look {
 }
 
 const ELAPSED_WIDTH = 7;
-/** A watch that reconnects sooner is not worth a line. */
+/** We don't mention a watch that reconnects within this time. */
 const GAP_MS = 5_000;
 const JOBS = pluralOf(resources.jobs);
 
-/** Prints each change of step, and each gap in what can be read, once. */
+/**
+ * Prints a line whenever a Job moves to another step, and when a resource type can't be read (a gap).
+ *
+ * A Job that waits ten minutes for a node gets one line, because we remember its last step. Each type's gap and each
+ * Job's log excerpt are printed at most once per command, even if they recur.
+ */
 export class Progress {
   readonly #terminal: Terminal;
   readonly #startedAt: number;
@@ -55,7 +60,10 @@ export class Progress {
     }
   }
 
-  /** Only that of the first failure, because a Job may be tried many times. The report has that of the last. */
+  /**
+   * Prints the log excerpt of the first failure only, because a Job may retry many times. The final report shows the
+   * last one.
+   */
   #printExcerpt({ name, outcome, failedLog }: JobState): void {
     const addsToStep = (failedLog?.excerpt?.length ?? 0) > 1;
     if (outcome || !addsToStep || this.#quoted.has(name)) return;
@@ -63,17 +71,17 @@ export class Progress {
     for (const line of excerptLines(failedLog)) this.#terminal.out(`${" ".repeat(ELAPSED_WIDTH)} ${line}\n`);
   }
 
-  /** Prints the gaps of the last look that have become worth a line. */
+  /** Prints the gaps that have lasted for `GAP_MS`. */
   printLastingGaps(elapsedMs: number): void {
     this.printGaps(elapsedMs - GAP_MS);
   }
 
-  /** Prints the gaps of the last look that had begun at this elapsed time. */
+  /** Prints the current gaps that began at or before this elapsed time. */
   printGaps(begunByMs: number): void {
     for (const { what, message } of this.#unread) {
       const sinceMs = this.#gaps.get(what);
       if (sinceMs === undefined || sinceMs > begunByMs || this.#printedGaps.has(what)) continue;
-      // The result needs only the Jobs. All other types explain it.
+      // While we can't even read the Jobs, don't add notes about the types that only explain them.
       if (what !== JOBS && this.#gaps.has(JOBS)) continue;
       this.#printedGaps.add(what);
       (what === JOBS ? warn : note)(this.#terminal, message);

@@ -1,3 +1,7 @@
+// Describes where a Job is in one line, such as "waiting for a node" or "running (2 of 5 completions)".
+//
+// progress.ts prints a line whenever this text changes. So it must not contain anything that changes by itself, such as
+// a running age, or a Job that's merely waiting would flood the CI log.
 import { pluralize } from "../../library/base/index.ts";
 import type { DeepReadonly, Job, Pod } from "../../library/kube/index.ts";
 import { type ContainerLog, type Finding, withLogLine } from "../../cluster/findings/index.ts";
@@ -18,15 +22,15 @@ import { isNotable, needsPerson } from "./problems.ts";
 export interface JobState extends AwaitedJob {
   readonly pods: readonly DeepReadonly<Pod>[];
   readonly finding: Finding | undefined;
-  /** How long the command has seen this kind of finding. */
+  /** How long we've been seeing this finding. */
   readonly seenSeconds: number;
   /** For `--logs`, if it has no finding. */
   readonly log?: ContainerLog | undefined;
-  /** For `--logs`: what the last container that failed has said. */
+  /** For `--logs`: the output of the last container that failed. */
   readonly failedLog?: ContainerLog | undefined;
-  /** Whose Job it is, if it is not that of the command, such as `release billing`. */
+  /** Who the Job belongs to, such as `release billing`, unless it's the command's own. */
   readonly otherParty?: string | undefined;
-  /** Its state or its pods may be out of date or missing. */
+  /** Whether the Job or its pods may be stale or missing, because we can't read them. */
   readonly isUnread: boolean;
 }
 
@@ -35,7 +39,9 @@ export function isStuckForGood({ outcome, finding, seenSeconds, isUnread }: JobS
   return outcome === undefined && !isUnread && finding !== undefined && needsPerson(finding, seenSeconds);
 }
 
-/** A result from this long before the start may be that of an earlier Job with the same name. */
+/**
+ * If a Job finished this long before we started, we print its age, because it may be an earlier Job with the same name.
+ */
 const OLD_RESULT_MS = 60_000;
 
 /** Says where a Job is. The text changes only if the Job does. `startedAt` is wall time in milliseconds. */
@@ -44,22 +50,22 @@ export function stepOf(state: JobState, startedAt: number): string {
   if (outcome === "deleted") return "deleted before it finished";
   if (outcome === "lost") return "deleted while it could not be watched: its result is unknown";
   if (!job) return "not created yet";
-  if (outcome) return resultOf(job, outcome, startedAt);
-  const step = `${progressOf(job, state)}${countsOf(job)}`;
+  if (outcome) return describeResult(job, outcome, startedAt);
+  const step = `${describeProgress(job, state)}${countsOf(job)}`;
   if (finding && failedLog?.line) return `${step}: ${withLogLine(finding.message, failedLog.line)}`;
   // A pending `no-progress` only repeats the step.
   const isNews = finding && isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
   return isNews ? `${step}: ${finding.message}` : step;
 }
 
-function resultOf(job: DeepReadonly<Job>, outcome: string, startedAt: number): string {
+function describeResult(job: DeepReadonly<Job>, outcome: string, startedAt: number): string {
   const ageMs = startedAt - (finishedSince(job)?.sinceMs ?? startedAt);
   const { reason, message } = conditionOf(job, "Failed") ?? {};
   const result = ageMs >= OLD_RESULT_MS ? `${outcome} ${formatAge(ageMs)} ago` : outcome;
   return [result, reason, message && masked(message)].filter(Boolean).join(": ");
 }
 
-/** Names no pod, so that a Job with many pods prints few lines. */
+/** These don't name the pod, so that a Job with many pods still prints few lines. */
 const POD_STEPS: Readonly<Record<WaitingPod["step"], string>> = {
   ungated: "waiting for a scheduling gate",
   scheduled: "waiting for a node",
@@ -70,7 +76,7 @@ const POD_STEPS: Readonly<Record<WaitingPod["step"], string>> = {
   finished: "finishing",
 };
 
-function progressOf(job: DeepReadonly<Job>, { pods }: JobState): string {
+function describeProgress(job: DeepReadonly<Job>, { pods }: JobState): string {
   if (isDeleting(job)) return "being deleted";
   if (conditionOf(job, "FailureTarget")) return "failing";
   if (conditionOf(job, "SuccessCriteriaMet")) return "finishing";

@@ -1,3 +1,9 @@
+// Runs a command such as `helm upgrade --wait`, and explains the Jobs that start while it runs.
+//
+// Suppose that a hook's image doesn't exist. Helm would wait silently until its own timeout. With --fail-fast, we send
+// it SIGTERM, wait for it to exit, and print the cause. If that Helm subcommand doesn't handle SIGTERM, we print the
+// cause but let it run, because killing it would leave its work half done. Other parties' Jobs never make us give up
+// (see ownership.ts).
 import { endsWithin, StalewatchError } from "../../../library/base/index.ts";
 import { shell } from "../../../cluster/findings/index.ts";
 import { errorText, EXIT } from "../../errors.ts";
@@ -16,7 +22,10 @@ import { type JobReport, type KubectlCall, reportAboutJob } from "./kubectl.ts";
 import { otherPartyOf } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
 
-/** Helm notices a failed hook itself, and then deletes it or rolls back. */
+/**
+ * After a Job fails, the command gets this long to exit by itself. Helm notices a failed hook, and then deletes it or
+ * rolls back.
+ */
 const OWN_END_MS = 5_000;
 
 export interface WrappedCommand extends Partial<CommandTarget> {
@@ -72,7 +81,7 @@ class CommandWait {
       try {
         return await this.#accompany(child);
       } finally {
-        // An error in explaining must not break a deployment.
+        // If our own code throws, let the command finish, because that must not break a deployment.
         if (this.#context.signal.aborted) child.stop();
         await child.ended;
       }
@@ -134,7 +143,7 @@ class CommandWait {
     return code === EXIT.success ? EXIT.failure : code;
   }
 
-  /** `explained` are the Jobs whose problem is printed already. */
+  /** Reports on a command that exited by itself. `explained` has the Jobs whose problem we already printed. */
   async #afterOwnEnd(child: Child, jobs: readonly JobState[], explained: readonly JobState[]): Promise<number> {
     const { names } = this.#request;
     const code = await child.ended;
@@ -147,7 +156,7 @@ class CommandWait {
     return code;
   }
 
-  /** A command such as `kubectl apply` does not wait for its Jobs. */
+  /** Waits for the named Jobs after the command succeeded, because commands such as `kubectl apply` don't. */
   async #awaitNamedJobs(child: Child, jobs: readonly JobState[]): Promise<number> {
     const { names, namespace } = this.#request;
     const { terminal } = this.#context;
@@ -156,7 +165,7 @@ class CommandWait {
     const reports = new Map(names.map((name) => [name, kubectl && reportAboutJob(name, output, kubectl)]));
     const open = names.filter((name) => !jobs.some((state) => state.name === name && state.outcome === "succeeded"));
     const found = await Promise.all(open.map((name) => findJob(name, this.#request, this.#context)));
-    // A Job that was there before is not the one that kubectl has created.
+    // If kubectl says that it created the Job, an older one with that name isn't it.
     const existing = found
       .filter((job) => job !== undefined)
       .filter((job) => reports.get(job.metadata.name) !== "created" || !this.#awaited.isOlderThanCommand(job));
@@ -186,7 +195,10 @@ class CommandWait {
     );
   }
 
-  /** Returns the Jobs to report, with their logs. If its own Jobs are fine, the command may have waited for that of an operator. */
+  /**
+   * Returns the Jobs to report, with their logs. If the command's own Jobs are fine, we include the others, because it
+   * may have been waiting for an operator's Job.
+   */
   #suspectsIn(jobs: readonly JobState[]): Promise<readonly JobState[]> {
     const own = jobs.filter(isOwn);
     return withLogsOf(own.some(isUnsuccessful) ? own : jobs, this.#observer.keptLogs, this.#request, this.#context);
@@ -214,7 +226,7 @@ class CommandWait {
   async #adviseOnHelm(): Promise<void> {
     const { helm, connection = {}, namespace = this.#request.namespace } = this.#command;
     if (!helm) return;
-    // Helm deletes some hooks just before it ends.
+    // Look again, because Helm deletes some hooks just before it exits.
     const { jobs } = await this.#observer.lookAfterSettling({ isQuiet: true });
     const steps = stepsAfterFailure({ helm, namespace, jobs: jobs.filter(isOwn), connection });
     reportSteps("Before the next upgrade", steps, this.#context.terminal);

@@ -20,7 +20,7 @@ export interface Child {
   readonly ended: Promise<number>;
   /** Resolves with its standard output after it has ended, if that is read. */
   readonly output?: Promise<string>;
-  /** Asks it to end. It is never killed: Helm would leave its release pending. */
+  /** Sends SIGTERM. We never kill the command, because Helm would leave its release pending. */
   stop(): void;
 }
 
@@ -38,10 +38,16 @@ export class CannotStartError extends StalewatchError {
 }
 
 const PASSED_SIGNALS = ["SIGINT", "SIGQUIT", "SIGTERM", "SIGHUP"] as const;
-/** A terminal sends these to the command too, and some programs skip their clean-up after a second one. */
+/**
+ * A terminal already sends these to the command, so we don't forward them there. Some programs skip their cleanup on a
+ * second one.
+ */
 const FROM_KEYBOARD: ReadonlySet<NodeJS.Signals> = new Set<NodeJS.Signals>(["SIGINT", "SIGQUIT"]);
 
-/** A process that the command has left behind can keep its output open. */
+/**
+ * How long we wait for the output to close after the exit, because a process that the command left behind can keep it
+ * open.
+ */
 const LAST_OUTPUT_MS = 2_000;
 
 /**

@@ -1,4 +1,7 @@
-// What Helm leaves behind when a hook does not succeed.
+// Explains what Helm left behind after a hook failed, and what to do before the next upgrade.
+//
+// Suppose that a migration hook's delete policy is only `hook-succeeded`. The failed Job stays, so even a corrected
+// upgrade would fail because its name is taken. We print the command that deletes it, but never run it.
 import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { changes, type NextStep, shell, shellQuoted } from "../../../cluster/findings/index.ts";
 import { annotationNames } from "../../../cluster/objects/index.ts";
@@ -14,14 +17,16 @@ const AFTER_INSTALL: NextStep = {
   text: "The failed release keeps its name, unless Helm has removed it. helm upgrade --install works, but skips the pre-install and post-install hooks. To run those, uninstall the release first.",
 };
 
-/** SIGTERM kills the other subcommands, before they can record the end of their operation. */
+/**
+ * Whether Helm handles SIGTERM gracefully. Its other subcommands die before they can record that their operation ended.
+ */
 export function catchesSigterm({ subcommand }: HelmCall): boolean {
   return subcommand === "install" || subcommand === "upgrade";
 }
 
 export interface HelmFailure {
   readonly helm: HelmCall;
-  /** That of the release. A hook can be in another one. */
+  /** The release's namespace. A hook can be in a different one. */
   readonly namespace: string;
   /** The Jobs of this call, after Helm has ended. */
   readonly jobs: readonly JobState[];
@@ -54,14 +59,14 @@ function listIn(annotation: string | undefined): readonly string[] | undefined {
 function blocksNextUpgrade(job: DeepReadonly<Job>, state: JobState): boolean {
   const { annotations = {}, generateName } = job.metadata;
   if (state.isGone || generateName) return false;
-  // The pod template of a Job cannot be changed, and one that cannot succeed needs another.
+  // A Job's pod template is immutable, so Helm can't fix one that can't succeed.
   if (!(annotationNames.helmHook in annotations))
     return RELEASE_ANNOTATION in annotations && (state.outcome === "failed" || isBlocked(state));
   // Without the annotation, the policy is before-hook-creation.
   return listIn(annotations[DELETE_POLICY])?.includes("before-hook-creation") === false;
 }
 
-/** Helm records a failed hook of a rollback or an uninstall nowhere, so the release stays in the state of that operation. */
+/** Helm doesn't record a failed rollback or uninstall hook, so the release stays stuck in that operation's state. */
 function releaseSteps(helm: HelmCall, namespace: string, badEvents: readonly string[]): readonly NextStep[] {
   const { subcommand, release: name, revision } = helm;
   const isOnlyForInstall = badEvents.every((event) => event.endsWith("-install"));

@@ -1,4 +1,8 @@
-// Tells the Jobs of a command from those of others in the same namespace.
+// Tells a command's own Jobs from other Jobs in the same namespace.
+//
+// Suppose that a CronJob's run, or another release's hook, fails during `helm upgrade shop`. That mustn't abort the
+// upgrade. Hooks don't carry Helm's release annotation, so we can't prove that a Job is ours. We assume that it is,
+// unless an owner, another release's name or a GitOps tool's label says otherwise.
 import type { DeepReadonly, KubeObject } from "../../../library/kube/index.ts";
 import { annotationNames } from "../../../cluster/objects/index.ts";
 import type { JobState } from "../steps.ts";
@@ -10,7 +14,7 @@ export const RELEASE_ANNOTATION = "meta.helm.sh/release-name";
 /** Labels that only charts set. */
 const CHART_LABELS: readonly string[] = ["heritage", "chart", "helm.sh/chart"];
 
-/** Labels and annotations of the tools that deploy from Git. */
+/** Labels and annotations that GitOps tools set. */
 const TOOL_MARKS: Readonly<Record<string, string>> = {
   "argocd.argoproj.io/instance": "Argo CD",
   "argocd.argoproj.io/tracking-id": "Argo CD",
@@ -18,7 +22,7 @@ const TOOL_MARKS: Readonly<Record<string, string>> = {
   "kustomize.toolkit.fluxcd.io/name": "Flux",
 };
 
-/** Returns whose Job it is, such as `release billing`. Returns undefined unless something shows that it is not the command's. */
+/** Returns who else the Job belongs to, such as `release billing`, or undefined if it may be the command's. */
 export function otherPartyOf({ job, pods }: JobState, helm: HelmCall | undefined): string | undefined {
   if (!job) return undefined;
   const { ownerReferences = [], labels, annotations } = job.metadata;

@@ -1,4 +1,8 @@
-// Reads from the command lines of Helm and kubectl where their Jobs are. For other programs, `-n` may mean anything.
+// Works out from a Helm or kubectl command line which cluster and namespace its Jobs will be in.
+//
+// For `stalewatch wait -- helm upgrade shop ./chart -n prod`, we should watch `prod`, and treat `shop` as the release.
+// Finding the release means knowing which flags take a value, which is why they're listed here. We don't interpret
+// other programs, whose `-n` could mean anything.
 import { basename } from "node:path";
 import { omitUndefined } from "../../../library/base/index.ts";
 import type { ConnectionOverrides } from "../../../library/kube/index.ts";
@@ -11,7 +15,7 @@ import { type KubectlCall, reportingCall } from "./kubectl.ts";
 export interface CommandScope {
   readonly namespace: string | undefined;
   readonly kubeconfig: KubeconfigSettings;
-  /** Empty unless the command names another API server than that of its context. */
+  /** Empty unless the command selects a different API server than its context does. */
   readonly overrides: ConnectionOverrides;
   readonly helm: HelmCall | undefined;
   /** Set if the output of the command names the Jobs that it has written. */
@@ -30,17 +34,17 @@ export interface HelmCall {
 type Setting = keyof KubeconfigSettings | Exclude<keyof ConnectionOverrides, "asUid"> | "namespace";
 
 interface Program extends Syntax {
-  /** The flag of each setting, and the variable that it replaces. */
+  /** The flag for each setting, and the environment variable that it overrides. */
   readonly settings: Readonly<Partial<Record<Setting, readonly [flag: string, variable?: string]>>>;
 }
 
-/** Of Helm 3 and 4: all global flags, and those of the subcommands that run hooks. */
+/** The Helm 3 and 4 flags that take a value: all global ones, and those of the subcommands that run hooks. */
 const HELM_VALUE_FLAGS = `burst-limit ca-file cascade cert-file color content-cache description filter history-max key-file keyring
   kube-apiserver kube-as-group kube-as-user kube-ca-file kube-context kube-tls-server-name kube-token kubeconfig labels name-template
   namespace output password post-renderer post-renderer-args qps registry-config repo repository-cache repository-config set set-file
   server-side set-json set-literal set-string timeout username v values version vmodule`;
 
-/** Of the same commands. `--wait` and `--dry-run` take a value only after `=`. */
+/** The same commands' boolean flags. `--wait` and `--dry-run` only take a value after `=`. */
 const HELM_SWITCHES = `atomic cleanup-on-fail create-namespace debug dependency-update devel disable-openapi-validation dry-run enable-dns
   force force-conflicts force-replace generate-name hide-notes hide-secret ignore-not-found insecure-skip-tls-verify install keep-history
   kube-insecure-skip-tls-verify logs no-hooks pass-credentials plain-http recreate-pods render-subchart-notes replace
@@ -108,8 +112,8 @@ const KUBECTL: Program = {
   },
 };
 
-/** Some machines have `helm3` next to `helm`. */
-function programOf(path: string): Program | undefined {
+/** Recognizes a program by its file name, including versioned names such as `helm3`. */
+function recognizeProgram(path: string): Program | undefined {
   const name = basename(path, ".exe");
   if (/^helm(?:-?v?\d[\d.]*)?$/.test(name)) return HELM;
   return name === "kubectl" || name === "oc" ? KUBECTL : undefined;
@@ -117,7 +121,7 @@ function programOf(path: string): Program | undefined {
 
 /** Returns undefined for a program other than Helm, kubectl and oc. */
 export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["env"]): CommandScope | undefined {
-  const program = programOf(path);
+  const program = recognizeProgram(path);
   if (!program) return undefined;
   const isHelmInstall = program === HELM && parseArguments(args, HELM).operands[0] === "install";
   const parsed = parseArguments(args, isHelmInstall ? HELM_INSTALL : program);
@@ -144,16 +148,20 @@ export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["
   return {
     namespace: valueOf("namespace"),
     kubeconfig: omitUndefined({ kubeconfig: valueOf("kubeconfig"), context: valueOf("context") }),
-    // In the cluster of the context, its user may be allowed to read more than the one that the command acts as.
+    // In the context's own cluster, keep its user, who may be allowed to read more than the one that the command acts
+    // as.
     overrides: overrides.server === undefined && overrides.clusterName === undefined ? {} : overrides,
-    helm: program === HELM ? helmCallOf(parsed) : undefined,
+    helm: program === HELM ? parseHelmCall(parsed) : undefined,
     kubectl: program === KUBECTL ? reportingCall(parsed) : undefined,
   };
 }
 
 const UNINSTALL_ALIASES: ReadonlySet<string> = new Set(["del", "delete", "un"]);
 
-/** The number of operands from which the first one is the release. `install CHART` generates a name. */
+/**
+ * How many operands a subcommand needs for the first one to be the release. With only a chart, `install` generates a
+ * name.
+ */
 const RELEASE_OPERANDS: ReadonlyMap<string, number> = new Map([
   ["install", 2],
   ["upgrade", 2],
@@ -162,7 +170,7 @@ const RELEASE_OPERANDS: ReadonlyMap<string, number> = new Map([
   ["test", 1],
 ]);
 
-function helmCallOf({ operands: [typed = "", ...operands], ambiguous, flags }: Arguments): HelmCall {
+function parseHelmCall({ operands: [typed = "", ...operands], ambiguous, flags }: Arguments): HelmCall {
   const subcommand = UNINSTALL_ALIASES.has(typed) ? "uninstall" : typed;
   const hasSeveral = subcommand === "uninstall" && operands.length > 1;
   const needed = RELEASE_OPERANDS.get(subcommand) ?? Number.POSITIVE_INFINITY;
