@@ -1,3 +1,11 @@
+// Works out which reconcile sent a write, although the application uses its own API clients.
+//
+// Suppose that the reconcile for `shop/orders` creates a Job. Its next reconcile must wait until the informer has that
+// Job, but the client doesn't know who called it. We go by the written object and its ownerReferences, and use the
+// async context as a hint. When in doubt, more reconciles wait: that only costs time, whereas missing one could create
+// a duplicate.
+//
+// The state is process-wide. A controller takes part from `open` to `close`, and a reconcile for as long as it runs.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Env, isRecord, recordsIn } from "../base/index.ts";
 import { type ForeignWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
@@ -9,7 +17,7 @@ type Send = () => Promise<KubeObject | undefined>;
 
 /** Reports one write to the reconciles that must wait for it. */
 export interface Recorder {
-  /** Of the reconcile that has sent the write. Undefined if that is unknown. */
+  /** The environment of the reconcile that sent the write, or undefined if we don't know which one did. */
   readonly env: Env | undefined;
   /** Calls `send` once, and rejects as it does. */
   record(send: Send): Promise<void>;
@@ -20,7 +28,10 @@ interface Reconcile {
   readonly of: Reconciles;
 }
 
-/** Follows the `await`s of a reconcile. A queue in between loses it, or replaces it by that of the task before. */
+/**
+ * Follows a reconcile across `await`s. It's only a hint, because a queue in between can lose it, or substitute the
+ * previous task's.
+ */
 const context: AsyncLocalStorage<Reconcile> = new AsyncLocalStorage();
 const controllers: Set<Reconciles> = new Set();
 let hasSeen = false;
@@ -99,10 +110,12 @@ export function envOfContext(): Env | undefined {
 }
 
 /**
- * Finds the reconciles that must wait for a write. Call it just before the write is sent. Returns undefined if no controller runs.
+ * Finds the reconciles that must wait for a write. Call it just before sending. Returns undefined if no controller is
+ * running.
  *
- * An awaited write comes from a reconcile that is running. That is the reconcile of the written object or of its owner, or the one in the
- * context. The context alone proves nothing, so without the former, all running reconciles wait.
+ * An awaited write must come from a running reconcile, most likely that of the written object or its owner. If a
+ * controller that watches the type has no such reconcile, all of its running ones wait, because the context alone
+ * proves nothing.
  */
 export function recorderOf(write: ForeignWrite): Recorder | undefined {
   hasSeen = true;
@@ -113,7 +126,7 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
   const related = running.filter((one) => one.write.isRelatedTo(write, owners));
   const sender = related.find((one) => one === inContext) ?? related[0] ?? inContext;
   if (!sender) for (const controller of controllers) controller.unattributed(write);
-  // The object of one controller may be written by the reconciles of another.
+  // One controller's object may be written by another controller's reconcile, so consider them all.
   const others = running.filter(
     (one) =>
       one !== sender &&

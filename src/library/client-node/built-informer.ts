@@ -1,3 +1,8 @@
+// The informer behind `informerSource`. It looks like a client-node informer, but runs on our own reflector, so it gets
+// watch renewals and audits, and restarts by itself.
+//
+// Suppose that two controllers share one. The first `acquire` opens the connection, and the last `release` closes it
+// and clears the version. A later controller therefore waits for a fresh list, instead of reconciling old objects.
 import { EventEmitter } from "node:events";
 import { type Env, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import { Reflector, type Sink, type WatchSource } from "../cache/index.ts";
@@ -48,7 +53,10 @@ export function informerSource<T extends ListedObject = ListedObject>(
   return { informer, list: () => informer.listLive(), resource: type, scope };
 }
 
-/** Has the methods and events of an informer of client-node, but uses the library's client, so it is the same with each version. */
+/**
+ * Has the methods and events of a client-node informer, but behaves the same whichever client-node version is
+ * installed.
+ */
 export class BuiltInformer<T extends ListedObject> {
   readonly watches: WatchSource = {
     evidence: () => this.#reflected?.evidence() ?? { confirmedAt: 0 },
@@ -61,7 +69,7 @@ export class BuiltInformer<T extends ListedObject> {
   readonly #connect: Connect;
   readonly #events: EventEmitter = new EventEmitter().setMaxListeners(0);
   #objects: Map<string, KubeObject> = new Map();
-  /** Empty while it has not listed. */
+  /** Empty until the first list, during a relist's events, and after the last `release`. */
   #version = "";
   #reflected: WatchSource | undefined;
   #rewinds = 0;
@@ -125,7 +133,7 @@ export class BuiltInformer<T extends ListedObject> {
     const running = this.#running;
     if (this.#users > 0 || !running) return;
     this.#running = undefined;
-    // A later controller must not reconcile with the objects of now.
+    // Clear the version, so that a later controller doesn't reconcile with today's objects.
     this.#version = "";
     running.stop.abort();
     await running.ended;
@@ -152,7 +160,7 @@ export class BuiltInformer<T extends ListedObject> {
     return listed;
   }
 
-  /** The client omits these fields, but a `Watch` has them. */
+  /** Adds `apiVersion` and `kind`, which our client omits but client-node's `Watch` includes. */
   #typed(object: KubeObject): KubeObject {
     const type = { apiVersion: apiVersionOf(this.#resource), kind: this.#resource.kind };
     return { ...type, ...object };
@@ -160,7 +168,8 @@ export class BuiltInformer<T extends ListedObject> {
 
   async #follow(client: ListerWatcher, env: Env, auditEveryMs: number, signal: AbortSignal): Promise<void> {
     const emit = (verb: string, value?: unknown): void => {
-      // Unlike `emit` of Node, this needs no listener for errors, and a listener that throws keeps no other one from its event.
+      // Unlike Node's `emit`, this doesn't require an error listener, and a listener that throws doesn't stop the
+      // others.
       for (const listener of this.#events.listeners(verb)) {
         try {
           listener(value);
@@ -186,7 +195,7 @@ export class BuiltInformer<T extends ListedObject> {
     await reflector.run(signal);
   }
 
-  /** Changes nothing after the abort, because the next controller may already run. */
+  /** The sink ignores everything after the abort, because the next controller may already be running. */
   #sink(signal: AbortSignal, emit: Emit): Sink<KubeObject> {
     return {
       draft: () => {
@@ -212,11 +221,14 @@ export class BuiltInformer<T extends ListedObject> {
     };
   }
 
-  /** After a `rewind`, an equal resourceVersion does not mean an equal object. */
+  /**
+   * Replaces all objects, and emits the differences. After a `rewind`, the same resourceVersion may mean different
+   * content, so every object counts as updated.
+   */
   #replace(items: readonly KubeObject[], version: string, rewind: boolean, emit: Emit): void {
     const before = this.#objects;
     if (rewind) this.#rewinds += 1;
-    // As in client-node, a connection without a version announces a list.
+    // As in client-node, a `connect` event with an empty version announces a list.
     this.#version = "";
     emit("connect");
     this.#objects = new Map(items.map((object) => [keyOf(object.metadata), object]));

@@ -14,7 +14,10 @@ import type { InformerSource, SourceByKind } from "./api.ts";
 const GROUP = /^[a-z\d.-]*$/;
 const PLURAL = /^[a-z\d-]+$/;
 
-/** Returns the source with a whole resource type. The plural follows the rules of English, as nearly all do. */
+/**
+ * Completes a source's resource type from its `apiVersion` and `kind`. We guess the plural by English rules, which
+ * nearly all types follow.
+ */
 export function withResource<S extends Pick<InformerSource, "resource">>(source: S | SourceByKind<S>): S {
   const declared: Partial<SourceByKind<unknown>["resource"]> = source?.resource ?? {};
   const { apiVersion, kind, resource } = declared;
@@ -45,8 +48,10 @@ function pluralMeantBy({ kind, resource }: InformerSource["resource"]): string {
 }
 
 /**
- * What an application says that its informer contains. The gate matches writes with that, so a mistake turns it off. Each kind of
- * difference from the real objects is logged once.
+ * Checks what an application says that its informer contains against the objects that really arrive.
+ *
+ * Suppose that it declares `resource: "job"` instead of "jobs". The gate matches writes by that name, so reconciles
+ * would silently stop waiting for their own Jobs. We log each kind of mistake once, with the corrected declaration.
  */
 export class DeclaredResource {
   readonly #resource: Resource & { namespaced: boolean };
@@ -72,7 +77,7 @@ export class DeclaredResource {
     return this.#resource;
   }
 
-  /** Call it for an object in the informer. Whether the type has namespaces follows from it. */
+  /** Call this for each object in the informer. It also tells us whether the type is namespaced. */
   arrived(object: KubeObject): void {
     const { metadata } = object;
     this.#resource.namespaced = Boolean(metadata.namespace);
@@ -85,7 +90,7 @@ export class DeclaredResource {
       this.#report("scope", "declare the informer's own namespace and selectors in scope", object);
   }
 
-  /** Call it for the response to any write. Only the URL of a write shows the plural. */
+  /** Call this with the response to any write, because only a write's URL reveals the real plural. */
   written({ group, resource }: Resource, object: KubeObject): void {
     if (resource !== this.#resource.resource && this.#isType(group, typeOf(object).kind))
       this.#report("plural", `declare its plural as resource: "${resource}"`, object);

@@ -1,3 +1,9 @@
+// Runs our `Controller` on top of an application's own client-node informers and API clients.
+//
+// Suppose that a reconcile creates a Job with `BatchV1Api`. recorded-writes.ts sees the response, and attribution.ts
+// assigns it to that reconcile. informer-feed.ts presents the Job informer as if it were an API server, so that our
+// cache follows it, and the next reconcile waits until that cache has the Job. This file only wires those parts
+// together.
 import { type Env, omitUndefined, requireKnownOptions, resolveEnv, type StalewatchError } from "../base/index.ts";
 import { CLIENT_NODE_PREFIX, type RelayingClient } from "../cache/index.ts";
 import {
@@ -73,7 +79,10 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
   env: true,
 };
 
-/** A cache that retries sends no request, so it can notice soon that its informer runs again. */
+/**
+ * These caches retry against the informer, not the API server. That's free, so they can do it often and notice a
+ * restart quickly.
+ */
 const CACHE_BACKOFF = { maxMs: 2_000 };
 
 /**
@@ -138,7 +147,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       reconcile: (context) => this.#reconcile(options, context),
     });
     this.#built = [own, ...owns].map(({ informer }): unknown => informer).filter((one) => one instanceof BuiltInformer);
-    // An informer that is not started yet delays the controller, but never ends it.
+    // An informer that hasn't been started yet delays the controller, but never stops it.
     this.#group = new ControllerGroup({
       controllers: [this.#controller],
       independent: true,
@@ -209,7 +218,7 @@ export class InformerController<T extends ListedObject, N extends string = never
   }
 }
 
-/** The type checker does not check plain JavaScript. */
+/** Checks at run time what the type checker would, for callers in plain JavaScript. */
 function requireOptions<T extends ListedObject, N extends string>(
   name: string,
   options: InformerControllerOptions<T, N>,

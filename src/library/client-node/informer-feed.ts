@@ -27,12 +27,16 @@ import { InformerWatches } from "./informer-watches.ts";
 import { LiveList } from "./live-list.ts";
 import { unsupportedVersion } from "./versions.ts";
 
-/** An informer has no event for the end of its list. */
+/** How often we check whether the informer has listed, because it has no event for that. */
 const POLL_MS = 100;
+/** After this long without a list, we suspect that nobody called `start`, or that the list has no resourceVersion. */
 const START_TIMEOUT_MS = 10_000;
-/** A cache replaces a watch that stays silent for minutes. */
+/** How often a quiet feed sends a bookmark, because the cache would replace a watch that stays silent. */
 const HEARTBEAT_MS = 60_000;
-/** An informer reports the abort of its previous watch as an error, but only after `start` has begun the next one. */
+/**
+ * An informer reports its previous watch's abort as an error, but only after `start` has opened the next one. We ignore
+ * an AbortError within this time of a reconnect.
+ */
 const LATE_ABORT_MS = 1_000;
 
 type Event = WatchEvent<KubeObject>;
@@ -43,26 +47,32 @@ interface Change {
 }
 
 /**
- * Serves lists and watches from an informer of client-node, so that a cache of the library follows it and shares its objects. That cache is
- * never ahead of the informer: whatever a reconcile has waited for, it also finds in the informer.
+ * Serves lists and watches from a client-node informer, so that one of our caches can follow it and share its objects.
+ *
+ * Suppose that a reconcile waits for the Job that it created. The informer gets the event, we pass it on, and only then
+ * does our cache release the reconcile. The cache is never ahead of the informer, so the reconcile finds the Job there
+ * too.
+ *
+ * Changes are buffered until the watch takes them. When the informer relists, we drop the buffer and fail the watch
+ * with a 410, which makes the cache relist as well.
  */
 export class InformerFeed {
   readonly resource: Resource;
   readonly declared: DeclaredResource;
   readonly watches: WatchSource;
-  /** Undefined for a built informer, whose reflector knows more than its events show. */
+  /** Undefined for an informer from `informerSource`, whose reflector knows more than its events show. */
   readonly #observed: InformerWatches | undefined;
   readonly #source: InformerSource;
   readonly #latestVersion: () => string;
   readonly #live: LiveList;
   readonly #clock: Clock;
   readonly #removeListeners: (() => void)[] = [];
-  /** Changes that no watch has delivered. Undefined if only a list can continue, because the informer has listed. */
+  /** Changes that the watch hasn't delivered yet. Undefined while the cache has to list first. */
   #events: Change[] | undefined;
   #hasConnected = false;
   #hasCheckedList = false;
   #lateAbortUntil = Number.NEGATIVE_INFINITY;
-  /** Set from an error of the informer until it is started again, or has a change. */
+  /** Set from an informer error until the informer is restarted or delivers a change. */
   #failure: ApiError | undefined;
   #wake: AbortController = new AbortController();
 
@@ -97,7 +107,7 @@ export class InformerFeed {
     }
   }
 
-  /** Undefined for an informer of client-node: its URL is private, and a declared scope may omit a selector unnoticed. */
+  /** Undefined for a client-node informer, because its URL is private, and the declared scope might omit a selector. */
   get provenScope(): Scope | undefined {
     const informer: unknown = this.#source.informer;
     return informer instanceof BuiltInformer ? informer.scope : undefined;
@@ -108,12 +118,14 @@ export class InformerFeed {
     for (const remove of this.#removeListeners.splice(0)) remove();
   }
 
-  /** Call it if a write of this type may or may not have been executed. */
+  /** Call this when a write to this type may or may not have been applied. */
   noteUncertainWrite(): void {
     this.#live.noteUncertainWrite();
   }
 
-  /** Returns a version that includes all writes whose outcome is unknown. The feed reaches it when the informer has them. */
+  /**
+   * Returns a version that covers all writes with an unknown outcome. The feed reaches it once the informer has them.
+   */
   async readVersion(signal?: AbortSignal): Promise<string> {
     this.#requireRunning();
     // The list function of an informer takes no signal.
@@ -149,7 +161,7 @@ export class InformerFeed {
     }
   }
 
-  /** Yields no events, but shows that it is not dead. */
+  /** Waits for the informer's list, and yields empty batches meanwhile so that the watch doesn't look dead. */
   async *#untilListed(signal: AbortSignal | undefined): AsyncIterable<readonly Event[]> {
     const clock = this.#clock;
     const startedAt = clock.monotonic();
@@ -157,7 +169,7 @@ export class InformerFeed {
       const isOverdue = clock.monotonic() - startedAt >= START_TIMEOUT_MS;
       if (isOverdue && !this.#hasConnected)
         throw this.#unavailable("has not listed its objects, so reconciles wait", "call its start()");
-      // A slow list looks the same as one without a version. Only another call tells them apart.
+      // A slow list looks the same as one without a version, so call the list function ourselves to find out.
       if (isOverdue && !this.#hasCheckedList) {
         this.#hasCheckedList = true;
         this.#verify();
@@ -168,7 +180,8 @@ export class InformerFeed {
   }
 
   #contents(): Pick<ListPage<KubeObject>, "items" | "resourceVersion"> {
-    // A cache that lists although the watch could continue suspects that it is stale. The informer cannot be made to list.
+    // If the cache lists although its watch could continue, it suspects that it's stale. We can't make the informer
+    // relist, so we compare it with a live list.
     if (this.#events) this.#verify();
     this.#events = [];
     const resourceVersion = newest(this.#latestVersion(), this.#live.reachedVersion());
@@ -197,7 +210,10 @@ export class InformerFeed {
     this.#wake.abort();
   }
 
-  /** The events of a list have no order, and its deletions have old versions. */
+  /**
+   * A `connect` with an empty version means that the informer is relisting. We can't pass those events on, because
+   * they're unordered and their deletions carry old versions.
+   */
   #connected(): void {
     this.#observed?.connected();
     if (this.#hasConnected) this.#lateAbortUntil = this.#clock.monotonic() + LATE_ABORT_MS;
@@ -216,7 +232,7 @@ export class InformerFeed {
     this.#observed?.failed(error);
     // The message of an ApiException continues with the headers and the body of the response.
     const stopped = `has stopped (${messageOf(error).split("\n").slice(0, 2).join(" ")})`;
-    // Only a built informer has errors of the library. It starts again by itself.
+    // An ApiError can only come from one of our own informers, which restarts by itself.
     this.#failure =
       error instanceof ApiError ? error : this.#unavailable(stopped, 'call its start() again after each "error" event');
     this.#wake.abort();

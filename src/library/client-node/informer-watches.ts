@@ -5,12 +5,22 @@ import { ApiError, type Resource, resourceName, statusError } from "../kube/inde
 import type { LiveList } from "./live-list.ts";
 import { statusIn } from "./rejection.ts";
 
-/** The event "connect" comes before the request, and an attempt to connect can take 10 s. */
+/**
+ * An informer counts as working after this long without an error. `connect` fires before the request is sent, and
+ * connecting can take 10 s to fail.
+ */
 const WORKS_AFTER_MS = 15_000;
-/** The list function reads all objects, so it is called only for a question that stays open this long. */
+/** The list function reads every object, so we only call it for a question that has stayed open this long. */
 const LIST_AFTER_MS = 60_000;
 
-/** What the events of an informer of client-node show about its watches. */
+/**
+ * Infers the health of a client-node informer's watch from its `connect`, `error` and change events.
+ *
+ * Suppose that the API server restarts, and the application forgets to call `start()` after the error. The informer
+ * then stays silent forever, so we report it as stopped. If it does reconnect but delivers nothing for a minute, we
+ * list once, to check whether etcd was restored to an older version. A change from the watch clears the failures and
+ * cancels that check.
+ */
 export class InformerWatches implements WatchSource {
   readonly #resource: Resource;
   readonly #version: () => string;
@@ -18,9 +28,9 @@ export class InformerWatches implements WatchSource {
   readonly #clock: Clock;
   readonly #failures: WatchFailures;
   #deliveredAt: number;
-  /** Set while the informer waits for a call of its `start`. */
+  /** Set while the informer is waiting for someone to call `start`. */
   #stoppedAt: number | undefined;
-  /** True only within the call stack of the event "connect". */
+  /** True from a `connect` event until the next microtask. */
   #hasJustConnected = false;
   #hasAskedForCause = false;
   #rewindCheck: Timer | undefined;
@@ -37,7 +47,7 @@ export class InformerWatches implements WatchSource {
 
   evidence(): WatchEvidence {
     const evidence = { ...this.#failures.current, isRewound: this.#live.isRewound, confirmedAt: this.#deliveredAt };
-    // The application may have started it before the controller could see that.
+    // The application may have started the informer before we began listening.
     if (this.#stoppedAt === undefined || (!evidence.failure && this.#version() !== "")) return evidence;
     const failingMs = this.#clock.monotonic() - this.#stoppedAt;
     return failingMs < STALLED_AFTER_MS ? evidence : { ...evidence, failure: "stopped", failingMs };
@@ -49,7 +59,8 @@ export class InformerWatches implements WatchSource {
     const followsOutage = this.#stoppedAt !== undefined && (this.#failures.current?.failingMs ?? 0) > 0;
     this.#stoppedAt = undefined;
     this.#failures.opened();
-    // A restarted API server makes the informer list. A restored one accepts its version, and stays silent.
+    // After an API server restart, the informer has to relist. After an etcd restore, its old version is accepted, and
+    // the watch just stays silent.
     if (this.#version() === "") this.#rewindCheck?.cancel();
     else if (followsOutage)
       this.#rewindCheck = this.#clock.setTimer(() => void this.#list(), LIST_AFTER_MS, { unref: true });
@@ -70,12 +81,12 @@ export class InformerWatches implements WatchSource {
     this.#failures.add(this.#asApiError(thrown));
     const { failure, failingMs = 0 } = this.#failures.current ?? {};
     if (failingMs < LIST_AFTER_MS) this.#hasAskedForCause = false;
-    // The error of a watch has only its status. That of a list has the text of the API server.
+    // A watch error only has a status code, so list once to get the API server's message.
     else if (mayHideConversion(failure) && !this.#hasAskedForCause) {
       this.#hasAskedForCause = true;
       void this.#list();
     }
-    // An earlier listener of this error has already called `start`.
+    // An earlier listener for this error has already called `start`, so we saw the two events in the wrong order.
     if (this.#hasJustConnected) this.connected();
   }
 

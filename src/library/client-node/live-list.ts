@@ -2,7 +2,7 @@ import { type Clock, endsWithin, type Env, formatDuration, type Log } from "../b
 import { ApiError, compareVersions, resourceName } from "../kube/index.ts";
 import type { InformerSource } from "./api.ts";
 
-/** The API server ends a list after 60 s, but the clients of client-node 1 wait forever on a dead connection. */
+/** The API server ends a list after 60 s, but client-node 1 waits forever on a dead connection. */
 const LIST_TIMEOUT_MS = 70_000;
 
 /** What a consistent list contained. */
@@ -14,8 +14,13 @@ interface Listed {
 }
 
 /**
- * Replaces the bookmarks that an informer of client-node does not receive. A list has a version that no event may ever have. The informer
- * has reached that version when it has the last write in the list, and no older object that the list lacks.
+ * Stands in for the bookmarks that a client-node informer doesn't receive.
+ *
+ * Suppose that a create times out, so we don't know whether the Job exists. We list, and get version 900. No Job event
+ * may ever carry that version, so waiting for one could take forever. Instead, the informer counts as having reached
+ * 900 once it has the list's newest object, and no longer has any older object that the list lacks.
+ *
+ * All of this is forgotten when the informer relists.
  */
 export class LiveList {
   readonly #source: InformerSource;
@@ -23,7 +28,7 @@ export class LiveList {
   readonly #clock: Clock;
   readonly #log: Log;
   #hasWarned = false;
-  /** The last list, as long as no write has ended with an unknown outcome since it was sent. */
+  /** The last list's version. We reuse it until another write ends with an unknown outcome. */
   #current: Promise<string> | undefined;
   #hasUncertainWrite = false;
   /** The last list, until the informer has reached it. */
@@ -38,7 +43,9 @@ export class LiveList {
     this.#informerVersion = informerVersion;
   }
 
-  /** A list was older than the informer, which has not listed since. */
+  /**
+   * Whether a list came back older than the informer, as after an etcd restore, and the informer hasn't relisted since.
+   */
   get isRewound(): boolean {
     return this.#isRewound;
   }
@@ -47,7 +54,10 @@ export class LiveList {
     this.#hasUncertainWrite = true;
   }
 
-  /** Returns a version that includes all writes whose outcome is unknown, and is not older than the informer. Lists only if there is a new such write. */
+  /**
+   * Returns a version that covers all writes with an unknown outcome, and isn't older than the informer. Only lists if
+   * there's been a new such write.
+   */
   async version(): Promise<string> {
     if (this.#hasUncertainWrite) {
       this.#hasUncertainWrite = false;
@@ -65,7 +75,7 @@ export class LiveList {
     return this.#reached;
   }
 
-  /** Call it when the informer lists. That list is newer, unless etcd was restored. */
+  /** Call this when the informer relists, which supersedes our own list. */
   forget(): void {
     this.#current = this.#awaited = this.#reached = undefined;
     this.#isRewound = false;

@@ -1,3 +1,8 @@
+// `recordWrite`, for writes that don't go through a client-node API client.
+//
+// Suppose that a reconcile creates a Job with `fetch`. We can't see that request, so the user describes it, and we look
+// for the stored object in whatever the call returns. If it isn't there, we treat the outcome as unknown, and the
+// controller lists the type to find out. The caller always gets its own result or error unchanged.
 import { isRecord, StalewatchError } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
 import { defineResource, type KubeObject, statusOf } from "../kube/index.ts";
@@ -80,7 +85,10 @@ function storedIn(result: unknown, { ref }: ForeignWrite): KubeObject | undefine
   });
 }
 
-/** Returns the usual places of the response in the error of a client. Some clients only copy its message. */
+/**
+ * Returns the places where clients usually put the response in an error. The error itself comes last, because some only
+ * copy the message.
+ */
 function bodiesOf(error: unknown): readonly unknown[] {
   const holders = isRecord(error) ? [error, error["response"]].filter(isRecord) : [];
   return [...holders.flatMap((holder) => [holder["body"], holder["data"]]), error];

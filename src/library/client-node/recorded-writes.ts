@@ -1,3 +1,8 @@
+// Intercepts the requests of client-node's API clients, so that reconciles can wait for their own writes.
+//
+// When a reconcile calls `createNamespacedJob`, we read the response first, report the Job's resourceVersion through
+// attribution.ts, and hand the client an equivalent response. From client-node 1 on, we wrap the configuration's
+// `httpApi`. Version 0.x has none, so version-0.ts uses its interceptors instead.
 import { type Env, isRecord, parseJson } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
 import { type KubeObject, requestDurationSeconds, requestsTotal, traceResponse, traceUrl } from "../kube/index.ts";
@@ -26,7 +31,10 @@ interface Configuration {
   readonly httpApi: HttpLibrary;
 }
 
-/** Keeps what a KubeConfig passes to an API client. In client-node 0.x, that is the URL of the API server. */
+/**
+ * A fake API client that captures what a KubeConfig passes to its constructor. In client-node 0.x, that's the API
+ * server's URL.
+ */
 class Configured {
   readonly configuration: Configuration | string | undefined;
 
@@ -37,7 +45,7 @@ class Configured {
   /** Called by client-node 0.x. */
   setDefaultAuthentication(): void {}
 
-  /** Called by a KubeConfig of that version that records already. */
+  /** Called by a 0.x KubeConfig that's already wrapped by `recordWrites`. */
   addInterceptor(): void {}
 }
 
@@ -62,13 +70,14 @@ export function recordWrites<C extends { makeApiClient(type: never): unknown }>(
     if (typeof configuration === "string") return intercepted(kubeConfig.makeApiClient.call(this, type as never));
     if (!configuration?.httpApi)
       throw unsupportedVersion(`cannot record the writes of ${type.name}, whose configuration has no httpApi`);
-    // Middleware would see no failed request, and the options of a call can replace it. The `httpApi` below it has neither problem.
+    // We wrap `httpApi` instead of adding middleware, which wouldn't see failed requests, and which a call's options
+    // can replace.
     return new type({ ...configuration, httpApi: recording(configuration.httpApi) });
   }
   return Object.assign(Object.create(kubeConfig) as C, { makeApiClient });
 }
 
-/** A client of client-node 0.x sends the request itself, so its library only waits for the response. */
+/** A client-node 0.x client sends the request itself, so our stand-in HTTP library only waits for the response. */
 function intercepted(client: unknown): object {
   if (!isRecord(client) || typeof client["addInterceptor"] !== "function")
     throw unsupportedVersion("cannot record the writes of an API client without addInterceptor");

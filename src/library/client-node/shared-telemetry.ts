@@ -18,8 +18,10 @@ const running: Map<"traces" | ApplicationMeter, { readonly started: Promise<Open
   new Map();
 
 /**
- * Exports over OTLP if the OTEL_* variables say so. A process can register only one SDK for traces, and controllers with one registry have
- * one meter, so each export runs from the start of its first controller to the end of its last one.
+ * Starts the OTLP export if the OTEL_* variables ask for it, and shares it between controllers.
+ *
+ * A process can only register one tracing SDK, and controllers with the same registry have the same meter. So if two
+ * controllers run in one process, the first one starts each export, and the last one to stop ends it.
  */
 export async function shareTelemetry(
   serviceName: string,

@@ -8,8 +8,9 @@ import { hasRecordingClients } from "./recorded-writes.ts";
 type WithStatus = DeepReadonly<KubeObject> & { readonly status?: unknown };
 
 /**
- * Warns once if the informers show what a reconcile usually writes, although nothing in the process records writes. It cannot warn at the
- * start, because an application may create its clients, or call `recordWrite`, only when it has something to write.
+ * Warns once if the application seems to have forgotten `recordWrites`: an owned object appears or a status changes,
+ * but nothing in the process records writes. We can't check that at startup, because an application may only create its
+ * clients, or call `recordWrite`, once it has something to write.
  */
 export class UnrecordedWrites {
   readonly #controller: string;
@@ -26,7 +27,7 @@ export class UnrecordedWrites {
   }
 
   reconciledChanged(object: WithStatus, old: WithStatus): void {
-    // A listed object has dates where a watched one has strings.
+    // Normalize timestamps, because client-node gives listed objects Dates, and watched objects strings.
     const statusOf = ({ status = null }: WithStatus): unknown =>
       JSON.parse(JSON.stringify(status).replaceAll('.000Z"', 'Z"'));
     if (this.#isSuspect && !isDeepStrictEqual(statusOf(object), statusOf(old))) this.#warn();

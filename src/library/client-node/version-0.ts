@@ -1,4 +1,8 @@
-// What differs in client-node 0.x. Its API clients have no HTTP library to replace, and return `{ response, body }`.
+// Adapts client-node 0.x, whose API clients have no HTTP library to replace, and return `{ response, body }`.
+//
+// When a reconcile calls `createNamespacedJob`, an interceptor sees the request but never the response. So we also wrap
+// each method in a proxy, which sees the result, and match the two through the async context. The method only returns
+// once the write has been recorded.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRecord } from "../base/index.ts";
 import type { InformerSource, InformerSourceV0, ListedObject } from "./api.ts";
@@ -21,10 +25,15 @@ export interface ClientResponse {
   readonly body: unknown;
 }
 
-/** Called before a request is sent. `response` rejects if there is no response. The call of the client ends after the returned promise. */
+/**
+ * Called before a request is sent. `response` rejects if none arrives. The client's method waits for the returned
+ * promise.
+ */
 type Observer = (request: HttpRequest, response: Promise<ClientResponse>) => Promise<unknown>;
 
-/** One call of a method of an API client. `KubernetesObjectApi` sends a discovery request before the one that the call is about. */
+/**
+ * One call of an API client method. It can have several requests, because `KubernetesObjectApi` does discovery first.
+ */
 interface Call {
   readonly observed: Promise<unknown>[];
   last?: PromiseWithResolvers<ClientResponse>;
