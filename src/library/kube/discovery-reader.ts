@@ -1,3 +1,8 @@
+// Reads which resource types an API server serves.
+//
+// With aggregated discovery, that takes two requests. Otherwise, it also takes one per API version. Suppose that
+// metrics-server is down: its API version gets an error entry and one warning, and all other types are still returned.
+// We keep the last `/api` and `/apis` responses with their ETags, until the API server sends new ones.
 import {
   type Env,
   isRecord,
@@ -38,18 +43,18 @@ const AGGREGATED = ["v2", "v2beta1"]
   .map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`)
   .join(",");
 
-/** Leaves most connections to other requests. */
+/** How many API versions we read at once. That leaves most connections free for other requests. */
 const CONCURRENCY = 8;
 /** The time that kube-apiserver gives an aggregated API server to prove that it is available. */
 const VERSION_TIMEOUT_MS = 5_000;
 
-/** Reads the discovery documents of an API server. No rate limit applies, so it neither waits for other requests nor delays them. */
+/** Isn't rate limited, so discovery neither waits for other requests nor delays them. */
 export class DiscoveryReader {
   readonly #env: Env;
   readonly #executor: RequestExecutor;
   /** The last response with an ETag, by path. */
   readonly #roots: Map<string, { readonly etag: string; readonly listed: readonly Listed[] }> = new Map();
-  /** API versions that failed the last time. */
+  /** The API versions that failed in the last read, so that we don't warn about them again. */
   #failed: ReadonlySet<string> = new Set();
 
   constructor({ transport, userAgent = "stalewatch", env }: DiscoveryOptions) {
@@ -107,7 +112,7 @@ export class DiscoveryReader {
       return { apiVersion, types: await withTimeout(limit, (limited) => this.#typesOf(apiVersion, limited)) };
     } catch (error) {
       signal?.throwIfAborted();
-      // The remedies of 401 and 403 do not apply: the same credentials have just read the list of versions.
+      // The usual advice for a 401 or 403 doesn't apply, because the same credentials just read the list of versions.
       const isRefused = error instanceof ApiError && error.status >= 400;
       return { apiVersion, error: isRefused ? unavailable(apiVersion, `${error.status} ${error.reason}`) : error };
     }

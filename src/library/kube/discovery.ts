@@ -4,20 +4,27 @@ import { ApiError } from "./errors.ts";
 import { apiVersionOf, type Resource, resourceName } from "./resource.ts";
 import { type DiscoveredResource, findServed, type ServedTypes } from "./served-types.ts";
 
-/** A CustomResourceDefinition can be added or removed at any time. */
+/** We keep reading, because a CRD can be added or removed at any time. */
 const INTERVAL_MS = 60_000;
-/** The interval while nothing is known. */
+/** The shorter interval until the first read succeeds. */
 const RETRY_MS = 5_000;
-/** Limits the effect of `readAgain`. */
+/** The minimum time between reads, however often `readAgain` is called. */
 const MIN_INTERVAL_MS = 1_000;
-/** An API server that has just started may omit types, so a type counts as removed only after all reads of this long have lacked it. */
+/**
+ * An API server that has just started may omit types, so a type only counts as removed once every read has lacked it
+ * for this long.
+ */
 const REMOVED_AFTER_MS = 2 * INTERVAL_MS;
-/** Without aggregated discovery, an API version that has been read costs another request after this time. */
+/** Without aggregated discovery, each API version costs a request, so we reuse its result for this long. */
 const REUSE_MS = 10 * INTERVAL_MS;
 
 /**
- * Knows the resource types of a cluster, for all parts of a process. An API version that fails keeps its last known types, and affects no
- * other. A process that keeps running calls `run`, and a command calls `read` once.
+ * Keeps track of a cluster's resource types for the whole process. A long-running process calls `run`, and a command
+ * calls `read` once.
+ *
+ * Suppose that the API server restarts, and briefly lists no CRDs. Believing that would stop their caches, so we keep a
+ * missing type until `REMOVED_AFTER_MS` has passed. An API version whose discovery fails keeps its last known types for
+ * as long as it fails, and doesn't affect the others.
  */
 export class Discovery {
   readonly #env: Env;
@@ -25,7 +32,10 @@ export class Discovery {
   #nextRead: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** The API versions that the last read found complete. */
   #versions: ReadonlyMap<string, { readonly result: VersionResult; readonly readAt: number }> = new Map();
-  /** Since when the API server has not listed a known type, by `resourceName`. */
+  /**
+   * When each known type first went missing, by `resourceName`. An entry ends when the type returns or is removed, or
+   * when a read fails.
+   */
   #absences: ReadonlyMap<string, number> = new Map();
   #latest: ServedTypes | undefined;
   #isFailing = false;
@@ -64,13 +74,13 @@ export class Discovery {
       served = this.#merge(await this.#reader.readAll(signal, this.#reusable()));
       this.#isFailing = false;
     } catch (failure) {
-      // The caches report an API server that does not respond.
+      // Don't warn if the API server doesn't respond at all, because the caches already report that.
       const isOutage = failure instanceof ApiError && failure.status === 0 && failure.reason !== "InvalidResponse";
       if (!this.#isFailing && !isOutage && !signal.aborted) {
         this.#env.log.warn("Discovery of resource types failed", { error: messageOf(failure) });
       }
       this.#isFailing = true;
-      // The next response may again come from an API server that has just started.
+      // Restart the countdowns, because the next response may come from an API server that has just started.
       this.#absences = new Map();
       served = last && last.failure === undefined ? { ...last } : { types: [], unread: [], failure };
     }
@@ -143,7 +153,10 @@ export class Discovery {
   }
 }
 
-/** An incomplete result must not change which version is preferred: that would replace the caches of its types. */
+/**
+ * Keeps the earlier order, because an incomplete result mustn't change the preferred version. That would replace the
+ * caches of its types.
+ */
 function inOrderOf(earlier: readonly DiscoveredResource[], types: readonly DiscoveredResource[]): DiscoveredResource[] {
   const ranks = new Map(earlier.map((type, index) => [resourceName(type), index]));
   const rankOf = (type: DiscoveredResource): number => ranks.get(resourceName(type)) ?? ranks.size;

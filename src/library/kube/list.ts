@@ -13,7 +13,10 @@ import { readProtobufPage } from "./wire/protobuf-envelope.ts";
 /** The page size of client-go. */
 const PAGE_LIMIT = 500;
 
-/** After a longer delay, a cache would be stale although the API server is available again. It finds out how long to wait. */
+/**
+ * We don't obey a longer Retry-After, because the cache would stay stale after the API server is back. The caller's
+ * backoff takes over.
+ */
 const MAX_RETRY_DELAY_MS = 10_000;
 
 /** Yields all pages of a list. If the continue token expires, the list ends with that error. */

@@ -15,27 +15,32 @@ export interface Outage {
   readonly message: string;
 }
 
-/** After an outage, each cache tries again within this time. */
+/** We keep reporting an outage for this long after it ends, because each cache may take that long to retry. */
 const RECOVERY_MS = 30_000;
 
 interface Failure {
   readonly group: string;
   /** Wall time. */
   readonly sinceMs: number;
-  /** More than a stream has failed, which also breaks if one of several API servers restarts. */
+  /** Whether a request failed, and not just a stream. Streams also break when one of several API servers restarts. */
   isRequest: boolean;
 }
 
 const availabilities: WeakMap<Transport, Availability> = new WeakMap();
 
 /**
- * Tells an outage of the API server from a problem of one resource type, by the requests of all clients of a transport.
+ * Tells an API server outage from a problem with one resource type, by watching the requests of all clients that share
+ * a transport.
  *
- * It is an outage if requests in two groups get no response or a 5xx, and no request succeeds in between. Only groups without a dot count,
- * such as `batch`: no aggregated API server and no conversion webhook can break them.
+ * If listing Jobs fails, the problem may be limited to Jobs. If listing pods fails too, and nothing succeeds in
+ * between, we report one outage instead of an error per type. In general, requests in two API groups must get a 5xx or
+ * no response. Only groups without a dot count, such as `batch`, because no aggregated API server or conversion webhook
+ * can break them.
+ *
+ * The first success clears all failures, and ends the outage.
  */
 export class Availability {
-  /** By resource, since the last success. */
+  /** The failures since the last success, by resource type. */
   readonly #failures: Map<string, Failure> = new Map();
   #last: { readonly sinceMs: number; readonly error: string; readonly untilMs?: number } | undefined;
   #hasResponded = false;
@@ -49,7 +54,7 @@ export class Availability {
     return this.#hasResponded;
   }
 
-  /** Do not call it for a watch, which the API server also accepts without etcd. */
+  /** Don't call this for a watch, because the API server accepts those even while etcd is down. */
   succeeded(subject: Subject, nowMs: number): void {
     if (groupOf(subject) === undefined) return;
     this.#hasResponded = true;
@@ -65,7 +70,7 @@ export class Availability {
     this.#hasResponded ||= thrown.status !== 0;
     const key = `${group}/${subject.resource?.resource}`;
     if (!isUnavailable(thrown)) {
-      // A 403 shows nothing about other types, because it needs no etcd.
+      // A 403 doesn't need etcd, so it only clears this type's failure.
       if (this.#failures.delete(key) && !this.#isDown()) this.#end(sinceMs);
       return;
     }
@@ -76,7 +81,7 @@ export class Availability {
     this.#last = { sinceMs: Math.min(...starts), error: whyFailed(thrown) };
   }
 
-  /** Returns the outage that lasts, or from which caches may not have recovered yet. */
+  /** Returns the current outage, or a recent one from which the caches may still be recovering. */
   outage(server: string, nowMs: number): Outage | undefined {
     if (!this.#last || nowMs - (this.#last.untilMs ?? nowMs) >= RECOVERY_MS) return undefined;
     const { sinceMs, untilMs } = this.#last;
@@ -116,6 +121,6 @@ function groupOf({ resource }: Subject): string | undefined {
 function isUnavailable(error: ApiError): boolean {
   const { status, reason } = error;
   if (status === 0) return reason !== "InvalidResponse" && !lacksCredentials(error);
-  // A late watch cache has a report of its own.
+  // A lagging watch cache is reported separately.
   return status >= 500 && !isVersionTooLarge(error);
 }

@@ -5,15 +5,18 @@ import type { Resource } from "./resource.ts";
 /** A field selector for requests that need only a version. */
 export const NO_OBJECTS = "metadata.name=stalewatch-test";
 
-/** Types that have rejected the selectors of a probe, such as PodCertificateRequests and some aggregated APIs. */
+/**
+ * The types that rejected a probe's selectors, such as PodCertificateRequests and some aggregated APIs. We don't try
+ * those again.
+ */
 const withoutSelectors: WeakSet<Resource> = new WeakSet();
 
 /**
- * Returns the resourceVersion of a list that has next to no objects, or "" if the response is empty. Rejects like a list.
+ * Returns the current resourceVersion as cheaply as possible, or "" if the response is empty. Rejects like a list.
  *
- * It adds a name and a namespace to the scope, which make the API server read a single key. With other selectors alone, it may read all
- * objects of the type to find one that matches, and before Kubernetes 1.31 it reads them from etcd. The selectors of the scope stay, because
- * a permission can depend on them, as with `resourceNames`.
+ * `limit=1` isn't enough: with a label selector, the API server may read all 100,000 pods to find one that matches, and
+ * before Kubernetes 1.31 it reads them from etcd. So we add a name and a namespace, which make it read a single key.
+ * The scope's own selectors stay, because a permission can depend on them, as with `resourceNames`.
  */
 export async function probeVersion(
   client: Pick<ListerWatcher, "list">,

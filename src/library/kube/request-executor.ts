@@ -1,3 +1,8 @@
+// Sends each API request with client-side throttling, retries and metrics, and turns failures into `ApiError`s.
+//
+// Suppose that a create gets a 429 with `Retry-After: 2`. The API server did nothing, so we wait and send it again.
+// After a 500 or a lost connection, the object may exist, so the caller gets the error instead. `chooseRetryDelay` has
+// the rules.
 import {
   type Counter,
   type Env,
@@ -44,11 +49,12 @@ export interface ClientUsage {
   requestSeconds: number;
 }
 
-/** The limit of client-go. */
+/** Matches client-go's retry limit. */
 const MAX_ATTEMPTS = 10;
+/** If Retry-After asks for longer than this, we fail the request instead of waiting. */
 const MAX_RETRY_DELAY_MS = 60_000;
 
-/** Sends requests to the API server: throttles and retries them, records metrics and converts failures into `ApiError`s. */
+/** Each client has one executor. Outages are tracked per transport, in outage.ts. */
 export class RequestExecutor {
   readonly usage: ClientUsage = { requests: 0, rejections: 0, conflicts: 0, limiterSeconds: 0, requestSeconds: 0 };
   readonly #options: RequestExecutorOptions;
@@ -88,7 +94,7 @@ export class RequestExecutor {
           return await this.#read(await this.#send(request), request, read);
         } catch (thrown) {
           const error = requestError(thrown, request.subject, request.signal);
-          const delayMs = retryDelay(error, request, attempts);
+          const delayMs = chooseRetryDelay(error, request, attempts);
           if (delayMs === undefined) throw error;
           const code = error instanceof ApiError && error.status ? String(error.status) : "<error>";
           this.#retries.labels({ code, verb: request.method, host: this.#host }).inc();
@@ -103,7 +109,10 @@ export class RequestExecutor {
     }
   }
 
-  /** Starts a stream, and returns its 2xx response with an unread body. Retries only on a new connection. Rejects like `run`. */
+  /**
+   * Starts a stream, and returns its 2xx response with the body unread. Retries once if the connection was lost.
+   * Rejects like `run`.
+   */
   async open(request: ApiRequest): Promise<ExchangeResponse> {
     try {
       return await this.#send(request);
@@ -115,7 +124,7 @@ export class RequestExecutor {
 
   async #send(request: ApiRequest): Promise<ExchangeResponse> {
     request.signal?.throwIfAborted();
-    // Like client-go, does not throttle watches: they are few, and a cache is stale while its watch waits.
+    // Like client-go, we don't throttle watches. There are few of them, and a cache is stale while its watch waits.
     if (request.pool !== "watches") await this.#waitForToken(request);
     const { env, codec } = this.#options;
     const { subject, pool, signal } = request;
@@ -134,7 +143,7 @@ export class RequestExecutor {
     }
   }
 
-  /** Call it if the body of a response from `open` fails. Returns the error to throw. */
+  /** Call this if reading the body of a response from `open` fails. Returns the error to throw. */
   streamFailed(thrown: unknown, subject: Subject, signal: AbortSignal | undefined): unknown {
     const error = requestError(thrown, subject, signal);
     if (!signal?.aborted) this.#availability.failed(subject, error, this.#options.env.clock.now(), "stream");
@@ -199,7 +208,7 @@ function mayHaveReusedDeadConnection(error: unknown, { method }: ApiRequest): bo
 }
 
 /** Returns the delay before the next attempt, or undefined if the request must not be retried. */
-function retryDelay(error: unknown, request: ApiRequest, attempts: number): number | undefined {
+function chooseRetryDelay(error: unknown, request: ApiRequest, attempts: number): number | undefined {
   if (!(error instanceof ApiError) || attempts >= MAX_ATTEMPTS || request.isFinal?.(error)) return undefined;
   if (attempts === 1 && mayHaveReusedDeadConnection(error, request)) return 0;
   // The API server sends 429 before it does anything. After a 5xx, it may have executed the request.

@@ -10,8 +10,9 @@ const MAX_PER_PERIOD = 100;
 const PERIOD_MS = 3_600_000;
 
 /**
- * Logs each text in `Warning` headers once per hour. Admission webhooks choose the text, and it may differ for each object, so its length
- * and the number of texts are limited.
+ * Logs each distinct `Warning` header once per hour, so that a deprecated API doesn't add a line to every request.
+ * Admission webhooks can send a different text for each object, so we also limit the length and the number of texts.
+ * The set of logged texts is cleared when the hour is over.
  */
 export class WarningLog {
   readonly #env: Env;

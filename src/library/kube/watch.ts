@@ -1,3 +1,8 @@
+// Sends one watch request, and turns its bytes into events. Reconnecting is the reflector's job.
+//
+// Suppose that a burst delivers a megabyte of events in one chunk. We decode them 32 at a time, and yield to the event
+// loop whenever the time slice is used up, so that timers and health checks keep running. A single event that can't be
+// decoded is reported as UNDECODABLE. Broken framing and ERROR events end the watch.
 import { type ExchangeRequest, type ExchangeResponse, TimeSlices } from "../base/index.ts";
 import type { UndecodedEvent, WatchEvent, WatchOptions } from "./api.ts";
 import { ApiError, statusError, type Subject } from "./errors.ts";
@@ -15,10 +20,12 @@ import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
 const IDLE_GRACE_MS = 30_000;
 
-/** A cache drops most parts of a decoded event. In small groups, it drops them before they reach the old generation of the heap. */
+/**
+ * Caches keep only parts of each event. With small groups, the rest is garbage before it reaches V8's old generation.
+ */
 const EVENTS_AT_ONCE = 32;
 
-/** After a smaller chunk, the reader waits for the socket anyway. */
+/** We only yield to the event loop within chunks of this size. After a smaller one, we wait for the socket anyway. */
 const BURST_BYTES = 16 * 1024;
 
 /**
@@ -89,7 +96,7 @@ async function* readEvents<T extends KubeObject>(
   const slices = new TimeSlices(decoder.clock);
   for await (const chunk of response.body) {
     const all = frames.push(chunk);
-    // Empties the array, because a generator keeps its variables until the next chunk.
+    // Empty the array as we go, because the generator would otherwise keep the frames alive until the next chunk.
     while (all.length > 0) {
       yield all.splice(0, EVENTS_AT_ONCE).map(read);
       // A chunk may have a megabyte, and Node reads up to 2 MiB from each socket in one turn.

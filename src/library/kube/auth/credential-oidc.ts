@@ -19,8 +19,9 @@ import { proxyFromEnvironment } from "../transport/select-proxy.ts";
 import { createAgent } from "../transport/agent.ts";
 import { TransportFailure } from "../transport/failure.ts";
 
-/** As in kubectl, a token that expires sooner is refreshed. */
+/** As in kubectl, we refresh a token that expires within this time. */
 const MIN_VALIDITY_MS = 10_000;
+/** How long a refresh may take by default, including discovery. */
 const LIMIT_MS = 25_000;
 const MAX_RESPONSE_BYTES = 1 << 20;
 const MAX_REDIRECTS = 10;
@@ -33,12 +34,21 @@ interface Reply {
   readonly location: string | string[] | undefined;
 }
 
-/** The `oidc` auth provider: refreshes the ID token when it has expired, and saves the new tokens where the old ones came from. */
+/**
+ * The `oidc` auth provider. It refreshes an expired ID token, and saves the new tokens where the old ones came from.
+ *
+ * Suppose that kubectl runs alongside us with the same kubeconfig, and the provider accepts each refresh token only
+ * once. Whoever refreshes first invalidates the other's token. So we reread the file before a refresh, and again if it
+ * fails, and adopt any newer tokens that we find there.
+ */
 export class OidcProvider {
   readonly #user: UserEntry;
   readonly #env: Pick<Env, "clock" | "log">;
   #config: ProviderConfig;
-  /** The refresh token that the kubeconfig had last. Another one means that kubectl has refreshed it, or the user has logged in. */
+  /**
+   * The refresh token that we last saw in the kubeconfig. A different one means that kubectl refreshed it, or that the
+   * user logged in again.
+   */
   #storedToken: string | undefined;
 
   constructor(user: UserEntry, env: Pick<Env, "clock" | "log">) {
@@ -48,7 +58,7 @@ export class OidcProvider {
     this.#storedToken = this.#config["refresh-token"];
   }
 
-  /** Rejects with a `TransportFailure`. Do not call it again while it is running. */
+  /** Rejects with a `TransportFailure`. Calls must not overlap. */
   async credential(limitMs: number = LIMIT_MS): Promise<Credential> {
     if (!this.#isValid()) await this.#reload();
     if (!this.#isValid()) await this.#renew(limitMs);
@@ -114,7 +124,7 @@ export class OidcProvider {
     }
     const grant = { grant_type: "refresh_token", refresh_token: refreshToken };
     const login = Buffer.from(`${encodeURIComponent(id)}:${encodeURIComponent(secret ?? "")}`).toString("base64");
-    // A provider expects the client either in the header or in the form. kubectl tries them in this order.
+    // Providers expect the client's credentials either in the header or in the form. We try both, in kubectl's order.
     const first = await this.#send(endpoint, signal, grant, { authorization: `Basic ${login}` });
     if (first.status === 200 && !first.json["error"]) return this.#tokensIn(first, refreshToken);
     const form = { ...grant, client_id: id, ...(secret && { client_secret: secret }) };
@@ -125,7 +135,7 @@ export class OidcProvider {
   #tokensIn({ status, json }: Reply, oldRefreshToken: string): Tokens {
     const { id_token: idToken, refresh_token: refreshToken, error } = json;
     if (status !== 200 || error) {
-      // The description of an error may quote the token. Its code is one of a few words.
+      // Only report the error code, which is one of a few fixed words, because the description may quote the token.
       const code =
         typeof error === "string" && /^(?:in|un)[a-z]+(?:_[a-z]+)+$/.test(error) ? error : `status ${status}`;
       throw this.#failure(`rejected the refresh token (${code})`);
@@ -165,7 +175,7 @@ export class OidcProvider {
     }
   }
 
-  /** Follows redirects, which requests with a token never do. */
+  /** Fetches the provider's metadata. This is the only request that follows redirects, because it carries no token. */
   async #discover(issuer: string, signal: AbortSignal): Promise<Reply> {
     let url = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
     for (let redirects = 0; ; redirects += 1) {

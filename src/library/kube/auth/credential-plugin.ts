@@ -9,22 +9,25 @@ import { TransportFailure } from "../transport/failure.ts";
 
 const STDIN = 0;
 
-/** On a terminal, a plugin may ask for a login in a browser. */
+/** How long a plugin may run. It gets longer on a terminal, where it may ask the user to log in with a browser. */
 const LIMIT_MS = { interactive: 300_000, background: 25_000 };
+/** After this long, we log what we're waiting for. */
 const NOTICE_AFTER_MS = 5_000;
-/** A credential has a few kilobytes. */
+/** Stops a runaway plugin. A credential is only a few kilobytes. */
 const MAX_OUTPUT_BYTES = 1 << 20;
 /** Only the start of its standard error is kept. */
 const MAX_ERROR_LENGTH = 1 << 16;
-/** A child of a failed plugin may keep its standard error open. */
+/** How long we wait for a failed plugin's standard error to close, because its children may keep that open. */
 const LAST_ERRORS_MS = 1_000;
-/** A credential that expires sooner is not used again. */
+/** We don't reuse a credential that expires within this time. */
 const MIN_VALIDITY_MS = 60_000;
 
 /**
- * Runs a credential plugin, and again when its credential expires (https://kubernetes.io/docs/reference/config-api/client-authentication.v1/).
+ * Runs a kubeconfig's exec plugin, such as `aws eks get-token`, and caches its credential
+ * (https://kubernetes.io/docs/reference/config-api/client-authentication.v1/). The plugin runs again once the
+ * credential is about to expire, or after `forget`.
  *
- * Errors and logs contain the name of the command, but neither its arguments nor its standard output, which contain tokens.
+ * Errors and logs name the command, but never include its arguments or standard output, which can contain tokens.
  */
 export class CredentialPlugin {
   readonly #exec: ExecConfig;
@@ -42,7 +45,7 @@ export class CredentialPlugin {
     this.#env = env;
   }
 
-  /** Rejects with a `TransportFailure`. Do not call it again while it is running. `limitMs` defaults to a rule, see `LIMIT_MS`. */
+  /** Rejects with a `TransportFailure`. Calls must not overlap. `limitMs` defaults to `LIMIT_MS`. */
   async credential(limitMs?: number): Promise<Credential> {
     if (!this.#credential || this.#expires(this.#credential)) this.#credential = await this.#run(limitMs);
     return this.#credential;
@@ -98,7 +101,8 @@ export class CredentialPlugin {
       env: { ...process.env, ...variables, KUBERNETES_EXEC_INFO: info },
       // On a terminal, the plugin prints its questions to standard error.
       stdio: isInteractive ? ["inherit", "pipe", "inherit"] : ["ignore", "pipe", "pipe"],
-      // A process group of its own, so that its children can be killed too. Such a group cannot read from the terminal.
+      // Give it its own process group, so that we can kill its children too. That isn't possible on a terminal, because
+      // such a group can't read from it.
       detached: !isInteractive,
     });
   }
@@ -144,7 +148,7 @@ export class CredentialPlugin {
     this.#stop = () => killWith("was stopped");
     return promise.finally(() => {
       this.#stop = undefined;
-      // A plugin may leave an agent running.
+      // A plugin may leave an agent running, whose pipe mustn't keep our process alive.
       (child.stderr as Socket | null)?.unref();
       for (const timer of timers) timer.cancel();
     });

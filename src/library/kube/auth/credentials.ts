@@ -12,11 +12,11 @@ type Headers = Record<string, string | string[]>;
 export interface CurrentCredentials {
   readonly headers: Readonly<Headers>;
   readonly tls: TlsOptions;
-  /** Equal for equal `tls`. */
+  /** A hash of `tls`, which tells the transport when it needs new connections. */
   readonly fingerprint: string;
 }
 
-/** client-go reads token files at this interval. Stalewatch also reads the CA and client certificates again. */
+/** client-go rereads token files at this interval. We reread the CA and client certificates too. */
 const REFRESH_MS = 60_000;
 /** Limits how often a credential plugin runs if the API server rejects every request, or if its credential has already expired. */
 const MIN_REFRESH_MS = 5_000;
@@ -24,8 +24,12 @@ const MIN_REFRESH_MS = 5_000;
 const MAX_TOKEN_BYTES = 1 << 20;
 
 /**
- * The credentials of a kubeconfig: tokens and token files, client certificates, exec plugins, OIDC, passwords and impersonation. Reads them
- * again regularly, when they expire, and soon after a 401 response.
+ * Provides a kubeconfig user's current credentials: tokens and token files, client certificates, exec plugins, OIDC,
+ * passwords and impersonation.
+ *
+ * Suppose that the kubelet rotates a pod's service account token. We cache what we read for a minute, so the new token
+ * is in use soon afterward. The cache ends sooner if the credential expires or gets a 401. Concurrent requests share
+ * one read, and a failed read isn't cached.
  */
 export class Credentials {
   readonly #cluster: ClusterEntry;
@@ -82,7 +86,7 @@ export class Credentials {
     const cert = await pemOf(user.certFile, user.certData);
     const key = await pemOf(user.keyFile, user.keyData);
     const written = await writtenAuthorization(user);
-    // As in kubectl, what the kubeconfig contains wins, and then no plugin runs.
+    // As in kubectl, a token or password in the kubeconfig takes precedence, and then no plugin runs.
     const issued = written ? {} : await this.#issue(cert !== undefined, limitMs);
     const now = this.#env.clock.now();
     const { expiresAt = Number.POSITIVE_INFINITY } = issued;
@@ -108,7 +112,10 @@ export class Credentials {
   }
 }
 
-/** As in kubectl, a token file wins over a token, which is used while the file is unreadable. */
+/**
+ * As in kubectl, a token file takes precedence over an inline token, which is the fallback while the file is
+ * unreadable.
+ */
 async function writtenAuthorization(user: UserEntry): Promise<string | undefined> {
   const { token, username, password, authProvider } = user;
   const tokenFile = user.tokenFile ?? (token ? undefined : authProvider?.config?.["tokenFile"]);

@@ -1,4 +1,8 @@
-// The only change that Stalewatch makes to a kubeconfig. Many providers accept a refresh token once, so kubectl needs the new one.
+// Saves refreshed OIDC tokens, which is the only change that Stalewatch ever makes to a kubeconfig.
+//
+// Many providers accept a refresh token only once, so if we kept the new one to ourselves, the user's next kubectl
+// command would fail. We first try to swap the tokens' bytes in place, and only then to rewrite the document. Either
+// way, we parse the result, and refuse to save it if any other value would change.
 import { readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, codesOf, decodeText, isRecord, type Json, parseJson, sleep } from "../../base/index.ts";
@@ -15,13 +19,15 @@ interface Refresh {
   readonly tokens: Tokens;
 }
 
-/** kubectl holds its lock for milliseconds. An older one is left over from a crash. */
+/** We wait up to 2 s for the lock. kubectl only holds it for milliseconds, so an older one was left by a crash. */
 const LOCK_ATTEMPTS = 20;
 const LOCK_RETRY_MS = 100;
 
 const CONFIG_PATH = ["user", "auth-provider", "config"] as const;
 
-/** Whether the tokens of one `auth-provider` are meant for the other. The file may have been replaced by that of another cluster. */
+/**
+ * Whether two `auth-provider` configs can use the same tokens. The file may have been replaced with another cluster's.
+ */
 export function isSameClient(a: Json, b: Json): boolean {
   return ["idp-issuer-url", "client-id"].every((key) => String(a[key]) === String(b[key]));
 }
@@ -37,7 +43,7 @@ export async function saveTokens(file: string, refresh: Refresh, clock: Clock): 
   }
 }
 
-/** Returns false if the lock is not available, because a lost token is worse than a write without the lock. */
+/** Returns false if we can't get the lock. The caller writes anyway, because losing the token would be worse. */
 async function takeLock(lock: string, clock: Clock): Promise<boolean> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt += 1) {
     try {
@@ -67,7 +73,10 @@ async function withTokens(file: string, { user, config: own, tokens }: Refresh):
   throw new Error("the tokens cannot be set without changing other values");
 }
 
-/** Changes no other byte, in UTF-8 and in UTF-16. That is not enough if a token is missing, occurs twice or needs quotes. */
+/**
+ * Swaps the tokens without touching any other byte, in UTF-8 or UTF-16. That can go wrong if a token is missing,
+ * appears twice or needs quotes.
+ */
 function withReplacedTokens(bytes: Buffer, old: Json, tokens: Tokens): Buffer {
   const encoding = bytes.includes(0) ? "utf16le" : "utf8";
   return Object.entries(tokens).reduce((edited, [key, token]) => {
@@ -78,7 +87,10 @@ function withReplacedTokens(bytes: Buffer, old: Json, tokens: Tokens): Buffer {
   }, bytes);
 }
 
-/** Keeps comments and the spelling of values. kubectl reads YAML 1.1, in which `yes` and `0123` would change their meaning with quotes. */
+/**
+ * Rewrites the YAML, keeping comments and the spelling of values. kubectl reads YAML 1.1, in which quoting `yes` or
+ * `0123` would change their meaning.
+ */
 async function yamlWith(text: string, userIndex: number, tokens: Tokens): Promise<string> {
   const { parseAllDocuments, Scalar } = await import("yaml");
   const documents = [...parseAllDocuments(text, { schema: "failsafe", uniqueKeys: false })];

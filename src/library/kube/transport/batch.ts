@@ -1,4 +1,4 @@
-/** Decoding this much takes a few milliseconds. */
+/** A batch is delivered early at this size, which takes a few milliseconds to decode. */
 const MAX_BYTES = 1024 * 1024;
 /** A larger buffer is released when it is mostly empty, for example after a list. */
 const KEPT_BYTES = 32 * 1024;
@@ -8,14 +8,17 @@ const TOLERANCE_MS = 1;
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
 /**
- * The bytes of a stream that wait for the end of an interval. An event costs much less next to others, because the caches of the CPU then
- * hold the code that handles it. The intervals of all streams end together, so that related events of several types arrive together.
+ * Collects a stream's bytes until the end of an interval.
  *
- * Times are monotonic milliseconds.
+ * Decoding 100 events in a row costs much less than waking up for each, because the code stays in the CPU's caches.
+ * Intervals end at multiples of their length, so a Job's event and its pod's event are delivered together, although
+ * they come from different watches. Times are monotonic milliseconds.
  */
 export class Batch {
   readonly #intervalMs: number;
-  /** A new buffer per batch would live for a whole interval. That is long enough to be freed only by a full garbage collection. */
+  /**
+   * Reused across batches. A new buffer each time would live long enough that only a full garbage collection frees it.
+   */
   #bytes: Buffer = NO_BYTES;
   #size = 0;
   #dueAt = Number.NEGATIVE_INFINITY;
@@ -32,7 +35,7 @@ export class Batch {
     return this.#size >= MAX_BYTES;
   }
 
-  /** Overwrites what `take` has returned. */
+  /** Overwrites the bytes that `take` returned, so the reader must be done with them. */
   add(chunk: Uint8Array): void {
     const needed = this.#size + chunk.length;
     if (this.#bytes.length < needed) {

@@ -1,9 +1,9 @@
 import { type Clock, pause, withTimeout } from "../../base/index.ts";
 
-/** Together, a half-open connection is found within 15 s. */
+/** With this interval and timeout, we notice a half-open connection within 15 s. */
 const INTERVAL_MS = 8_000;
 const TIMEOUT_MS = 6_000;
-/** Delay of the first ping after a failed one. */
+/** After the first failed ping, we try again this soon. */
 const RETRY_MS = 1_000;
 
 export interface ConnectionCheckOptions {
@@ -12,16 +12,19 @@ export interface ConnectionCheckOptions {
   readonly ping: (signal: AbortSignal) => Promise<void>;
   /** Without watches, the check pauses as soon as a ping gets a response. */
   readonly hasWatches: () => boolean;
-  /** Called after an interruption. Connections that have received nothing since then may be half-open. */
+  /** Called once pings work again. Connections that have received nothing since `since` may be half-open. */
   readonly onInterruption: (since: number) => void;
 }
 
 /**
- * Finds half-open connections: a proxy, NAT or node has dropped them without telling the client, so that their watches wait forever. A watch
- * without events is silent too, so silence proves nothing. Therefore, one connection per API server carries a ping every few seconds. If it
- * stops to, and a new connection works, other connections may have failed with it.
+ * Detects half-open connections, on which a watch would wait forever.
  *
- * HTTP/2 has pings of its own, but it corrupts the memory of Node 24 when connections close (https://github.com/nodejs/undici/pull/5643).
+ * Suppose that a proxy, NAT or node drops our connections without telling us. The watches go silent, but so does a
+ * healthy watch without events. We therefore keep one more connection, and ping it every few seconds. If a ping fails
+ * and a new connection then works, the others probably died too. The pings stop when no watch is left.
+ *
+ * HTTP/2 has its own pings, but it corrupts memory in Node 24 when connections close
+ * (https://github.com/nodejs/undici/pull/5643).
  */
 export class ConnectionCheck {
   readonly #options: ConnectionCheckOptions;
@@ -51,7 +54,8 @@ export class ConnectionCheck {
       let delayMs = INTERVAL_MS;
       if (!(await this.#getsResponse())) {
         if (failedSince === undefined) delayMs = RETRY_MS;
-        // The interruption may have begun while the ping was in progress, so data from shortly after its start proves nothing.
+        // The interruption may have begun during the ping, so data from just after we sent it proves nothing. Use the
+        // midpoint.
         failedSince ??= (sentAt + clock.monotonic()) / 2;
       } else if (failedSince !== undefined) {
         onInterruption(failedSince);
@@ -59,7 +63,7 @@ export class ConnectionCheck {
       }
       await pause(clock, delayMs, this.#stop.signal);
     }
-    // In the same turn as the last check for watches, so that `start` misses none.
+    // This must happen in the same turn as the last check for watches, or `start` could miss a new one.
     this.#isRunning = false;
   }
 

@@ -5,7 +5,10 @@ import { ResponseBody } from "./response-body.ts";
 
 export type Pool = ExchangeRequest["pool"] | "check";
 
-/** A network runs in real time, also if the caller has a virtual clock. A response that is not read must not keep the process alive. */
+/**
+ * The network runs in real time, even if the caller has a virtual clock. The timers are unref'd, so that an unread
+ * response doesn't keep the process alive.
+ */
 const networkClock: Clock = {
   ...systemClock,
   setTimer: (run, delayMs) => systemClock.setTimer(run, delayMs, { unref: true }),
@@ -20,12 +23,21 @@ interface ExchangeOptions {
   readonly onSettled: () => void;
 }
 
-/** Turns the callbacks of undici for one request into a promise of a response. */
+/**
+ * Turns undici's callbacks for one request into a promise of its response, and enforces the idle timeout.
+ *
+ * Suppose that the caller aborts while the request is still queued for a connection. undici can't dequeue it, so we
+ * reject at once, remember the cancellation, and abort the request when its turn comes. The idle timer only starts
+ * then, so queueing doesn't count against it.
+ */
 export class UndiciExchange implements Dispatcher.DispatchHandler {
   readonly request: Omit<ExchangeRequest, "pool">;
   readonly options: ExchangeOptions;
   readonly response: PromiseWithResolvers<ExchangeResponse> = Promise.withResolvers();
-  /** Monotonic time of the latest data, including headers. Sending proves nothing, because a reused connection may be dead. */
+  /**
+   * The monotonic time at which we last received anything, including headers. Sending doesn't count, because a reused
+   * connection may be dead.
+   */
   lastDataAt: number = Number.NEGATIVE_INFINITY;
   /** Set if the signal, `beforeSend` or `close` ended the request. Replaces the error of undici. */
   #cancellation: { readonly error: unknown } | undefined;
@@ -83,7 +95,7 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
     else this.response.reject(this.#failure(error));
   }
 
-  /** Fails the request with this error. undici cannot remove a request that still waits for a connection, so `onRequestStart` aborts it. */
+  /** Fails the request with this error. If it's still queued for a connection, `onRequestStart` aborts it later. */
   cancel(error: Error): void {
     this.#cancellation = { error };
     if (this.#controller) this.#controller.abort(error);
@@ -92,7 +104,10 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
 
   readonly #abort = (): void => this.cancel(this.request.signal?.reason as Error);
 
-  /** After the process was blocked, timers run before sockets are read. So it first gives data that has arrived a turn. */
+  /**
+   * If the event loop was blocked, timers fire before sockets are read. So we wait one turn, in case data has already
+   * arrived.
+   */
   #timeOut(controller: Dispatcher.DispatchController): void {
     setImmediate(() => {
       if (controller.paused || this.#idleTimer?.isIdle !== true) return;

@@ -5,8 +5,8 @@ import { Batch } from "./batch.ts";
 import { TransportFailure } from "./failure.ts";
 
 /**
- * Stops reading from the socket while this many bytes are waiting for the reader. While it decodes more than that, the next buffers of the
- * socket grow old, and only a full garbage collection frees them.
+ * We stop reading the socket while this much is waiting for the reader. Buffers that wait longer reach V8's old
+ * generation, where only a full garbage collection frees them.
  */
 const MAX_BUFFERED_BYTES = 32 * 1024;
 
@@ -24,15 +24,18 @@ export interface ResponseBodyOptions {
 }
 
 /**
- * Turns the callbacks of undici for a response body into an async iterator. Much faster than a Node stream for many small chunks.
+ * Turns undici's body callbacks into an async iterator, which is much faster than a Node stream for many small chunks.
  *
- * While the reader waits, the socket is always read, also between two intervals: after a quiet time, the API server buffers only 20 events
- * of a watch, and ends the watch if they have waited for 100 ms (test/weekly/burst.test.ts).
+ * Suppose that ten watch events arrive while the reader is busy. Its next read gets all ten as one buffer. With a read
+ * interval, we also hold back what arrives until the interval ends (see batch.ts).
+ *
+ * We keep reading the socket while we hold data back. After a quiet period, the API server only buffers 20 events per
+ * watch, and ends the watch if they wait for 100 ms (test/weekly/burst.test.ts).
  */
 export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined> {
   readonly #controller: Dispatcher.DispatchController;
   readonly #options: ResponseBodyOptions;
-  /** What has arrived and is not in the batch, whose bytes the reader may still use. */
+  /** Chunks that haven't been copied into the batch yet, because the reader may still be using its buffer. */
   #chunks: Uint8Array[] = [];
   #size = 0;
   readonly #batch: Batch;
@@ -51,7 +54,8 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     if (this.#dueTimer && this.#chunks.length === 0 && !this.#batch.isFull) return this.#batch.add(chunk);
-    // One read of the socket may contain many HTTP chunks, each with one watch event. Returns them together.
+    // One socket read may contain many HTTP chunks, each with one watch event. Wait a microtask, so that we return them
+    // together.
     if (this.#waiter && this.#chunks.length === 0) queueMicrotask(() => this.#serve());
     this.#chunks.push(chunk);
     this.#size += chunk.length;
@@ -116,7 +120,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     return bytes;
   }
 
-  /** Returns the bytes once per interval, or sooner if they are many. */
+  /** Returns the batch once per interval, or sooner if it's full or the body has ended. */
   #takeBatch(): Uint8Array | undefined {
     const { clock } = this.#options;
     const batch = this.#batch;

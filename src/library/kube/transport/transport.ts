@@ -35,8 +35,12 @@ interface TransportOptions {
 }
 
 /**
- * Sends requests over HTTP/1.1 with one connection pool per purpose. Replaces the pools when the CA or the client certificate changes, and
- * when `ConnectionCheck` suspects half-open connections.
+ * Sends requests over HTTP/1.1, with one connection pool per purpose, so that a burst of writes can't delay a lease
+ * renewal.
+ *
+ * The pools last until the CA or client certificate changes, or `ConnectionCheck` reports an interruption. Suppose that
+ * a NAT gateway restarts and silently drops our connections. We then open new pools, and cancel every read that has
+ * been silent since, so that its watch reconnects.
  */
 export class UndiciTransport implements Transport {
   readonly host: string;
@@ -133,13 +137,16 @@ export class UndiciTransport implements Transport {
       : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher(1, tls));
   }
 
-  /** New requests use new connections. Requests in progress end first, and a watch may take minutes. */
+  /**
+   * Makes new requests use new connections. The old pools close once their requests end, which can take minutes for a
+   * watch.
+   */
   #retirePools(): void {
     for (const dispatcher of this.#dispatchers.values()) void dispatcher.close();
     this.#dispatchers = new Map();
   }
 
-  /** Any response proves that the connection works, also one that denies access. */
+  /** Any response proves that the connection works, even a 403. */
   async #ping(signal: AbortSignal): Promise<void> {
     const { body } = await this.#exchange({ method: "GET", path: "/livez", headers: {}, signal }, "check");
     for await (const _ of body); // frees the connection
@@ -148,7 +155,7 @@ export class UndiciTransport implements Transport {
   #replaceConnections(silentSince: number): void {
     this.#retirePools();
     for (const exchange of this.#inProgress) {
-      // A write may have reached the API server, so it is not reported as lost before its own timeout.
+      // A write may already have reached the API server, so we leave it to its own timeout.
       if (exchange.request.method === "GET" && exchange.lastDataAt < silentSince)
         exchange.cancel(new TransportFailure("ConnectionLost", `${this.host}: connection stopped responding`, ""));
     }

@@ -1,3 +1,9 @@
+// Splits a watch stream into frames, one per event, and defines the errors that decoding can throw.
+//
+// Network chunks don't line up with events: one may hold three events and the first half of a fourth. The three are
+// returned as views into the chunk, without copying. The half is copied, and kept until the rest arrives. A
+// `DecodeError` costs one object, whereas a `StreamError` ends the watch.
+
 /** A range of bytes in a larger buffer. Do not change the buffer or keep a reference to it. */
 export interface Span {
   readonly bytes: Buffer;
@@ -5,7 +11,10 @@ export interface Span {
   readonly end: number;
 }
 
-/** Thrown for a complete object that cannot be decoded. Also by `Resource.read`. Callers outside kube/ get an `UndecodableObject`. */
+/**
+ * Thrown, also by `Resource.read`, for a complete object that can't be decoded. Callers outside kube/ get an
+ * `UndecodableObject`.
+ */
 export class DecodeError extends Error {
   override readonly name: string = "DecodeError";
 }
@@ -81,7 +90,9 @@ export class LengthFrames implements Frames {
     return frames;
   }
 
-  /** Either the header or the whole frame is complete. */
+  /**
+   * Call this when the partial frame reaches its expected size, which completes either its header or the whole frame.
+   */
   #complete(frames: Span[]): void {
     const bytes = this.#partial.bytes();
     this.#expectedSize = frameSizeAt(bytes, 0);

@@ -1,10 +1,17 @@
+// Unwraps JSON lists and watch events, without blocking the event loop or giving up on partly bad input.
+//
+// Normally that's one JSON.parse. But a 30 MB page would block timers for too long, so we scan it for the boundaries of
+// its items, and parse them one by one. The same scanner recovers the metadata of an object that's too large or
+// malformed, so that we can still say which one it is.
 import { isRecord } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import type { PageDecoder } from "./page-decoder.ts";
 
-/** JSON.parse is the fastest parser, but it blocks the event loop for about 20 ms on a page of this size. */
+/**
+ * Larger pages are parsed item by item. JSON.parse is fastest, but blocks the event loop for about 20 ms at this size.
+ */
 const MAX_PARSED_PAGE = 4 * 2 ** 20;
 
 /** Decodes a page of a list. Throws `DecodeError`. */
@@ -43,7 +50,10 @@ function setMetadata<T extends KubeObject>(page: PageDecoder<T>, metadata: unkno
   page.setMetadata({ json: metadata });
 }
 
-/** A shorter line contains nothing to salvage. Each failed attempt is slow, so a stream of such lines would block the event loop. */
+/**
+ * A shorter line has nothing to salvage. We don't even try, because each failed parse is slow, and a stream of such
+ * lines would block the event loop.
+ */
 const MIN_EVENT_BYTES = '{"type":"ADDED"'.length;
 
 /** Opens a frame of a watch. Salvages what it can from an invalid one. */
@@ -61,7 +71,7 @@ export function openJsonEvent(frame: Span): RawEvent {
   }
 }
 
-/** JSON.parse blocks the event loop for about 50 ms on a value of this size. */
+/** We refuse to parse larger values, because JSON.parse blocks the event loop for about 50 ms at this size. */
 const MAX_PARSED_VALUE: number = 8 * 2 ** 20;
 
 /** Throws `DecodeError`. */

@@ -1,3 +1,10 @@
+// Builds decoded objects so that they use as little memory as possible.
+//
+// Suppose that a cache holds 10,000 Jobs from one CronJob. Most have the same spec and owner, so we return the same
+// object for each equal part, which is why decoded objects must never be modified. Parts are built bottom-up, so equal
+// children are already identical, and `===` is enough to compare their parents.
+//
+// Recent parts are kept in a fixed-size table, until another part hashes to the same slot.
 import type { Field, Shape } from "../shape.ts";
 import { emptySlots, InternTable } from "./strings.ts";
 
@@ -70,16 +77,14 @@ function kindOf(field: Field): PlannedField["kind"] {
 /** Value of every empty message. It is frozen because objects share it. */
 export const EMPTY: object = Object.freeze({});
 
-/** Number of messages, lists and maps that are remembered. Two with the same slot replace each other. */
+/** The number of slots for recent messages, lists and maps. It must be a power of two. */
 const RECENT = 16_384;
-/** Larger maps, such as the data of a ConfigMap, rarely have the same keys. */
+/** Larger maps, such as a ConfigMap's data, rarely have the same keys, so they get no layout. */
 const MAX_LAYOUT_KEYS = 16;
+/** Layouts are never freed, so we limit how many map keys can create. */
 const MAX_MAP_LAYOUTS = 1_000;
 
-/**
- * Builds objects from the values that a reader puts on its stack. Returns the same object again for equal messages, lists and maps:
- * most Jobs of a CronJob have the same spec and owner. Memory for this is bounded.
- */
+/** Builds messages, lists and maps from the values that a reader puts on its stack, and reuses recent equal ones. */
 export class ObjectBuilder {
   readonly strings: InternTable = new InternTable();
   /** Stack of values. A message starts at a `base`, and its nested messages after that. */
@@ -172,8 +177,8 @@ interface LayoutField {
 }
 
 /**
- * A set of fields that occur together. Objects with the same layout share a V8 hidden class and have no spare capacity: copying a
- * template from JSON.parse gives this form. An object that grows field by field takes 25 % more memory.
+ * A set of fields that occur together. We build objects by copying a template from JSON.parse, so that they share a V8
+ * hidden class and have no spare capacity. An object that grows field by field takes 25% more memory.
  */
 class Layout {
   readonly #fields: readonly LayoutField[];
@@ -220,15 +225,18 @@ class Layout {
 
 const EMPTY_PLAN: Plan = { fields: [], byNumber: [], required: [], layout: new Layout(), sharing: undefined };
 
+/** A field gets this many lookups before we judge its hit rate. */
 const TRIAL_LOOKUPS = 512;
 /** With fewer hits than one in 8 lookups, lookups cost more than they save and evict useful entries. */
 const MIN_HIT_RATE = 1 / 8;
+/** A field with few hits still looks up one in this many values, so that it can recover. */
 const SAMPLE_EVERY = 64;
+/** The counts are halved after this many lookups, so that old results fade. */
 const HALVE_AFTER = 8_192;
 
 /**
- * Decides whether to look for an equal value before building one. Specs and owners repeat, statuses and most labels do not, and this
- * depends on the cluster. So each field counts its hits. Fields with few hits look up only a sample.
+ * Decides whether it's worth looking for an equal value before building one. Specs and owners usually repeat, while
+ * statuses and most labels don't, but that depends on the cluster. So each field tracks its own hit rate.
  */
 export class Sharing {
   #lookups = 0;

@@ -1,3 +1,7 @@
+// Decodes the objects of lists and watches one at a time, so that a bad object can't take the others down.
+//
+// If one Job in a list of 500 has a field of the wrong type, we return the other 499. We also return that Job's
+// metadata if it's readable, because a cache must not conclude that it was deleted.
 import { type Clock, type Counter, type Env, TimeSlices } from "../../base/index.ts";
 import type { UndecodableObject } from "../api.ts";
 import { invalidObjectsTotal } from "../metrics.ts";
@@ -41,7 +45,10 @@ export class ObjectDecoder<T extends KubeObject> {
     return object;
   }
 
-  /** Records an object that cannot be decoded. Returns what is readable in `rest`. Warns only once per resource type. */
+  /**
+   * Counts and logs an object that can't be decoded, and returns whatever metadata is readable in `rest`. Only the
+   * first one is logged as a warning.
+   */
   reject(why: string, rest: Raw | undefined): UndecodableObject {
     const object = rest && this.codec.identity(rest);
     this.#invalidObjects.inc();
@@ -57,7 +64,9 @@ export class PageDecoder<T extends KubeObject> {
   readonly items: DeepReadonly<T>[] = [];
   /** These objects exist, so a cache must not treat them as deleted. */
   readonly undecodable: UndecodableObject[] = [];
-  /** An `await` alone gives the event loop no turn if the data has already arrived. */
+  /**
+   * Decoding has to yield explicitly, because awaiting data that has already arrived doesn't let the event loop run.
+   */
   readonly slices: TimeSlices;
   metadata: ListMeta = {};
   readonly #decoder: ObjectDecoder<T>;

@@ -2,13 +2,16 @@ import { DecodeError } from "./frames.ts";
 
 /** Longer strings are mostly messages. They rarely repeat, so a lookup costs more than it saves. */
 const MAX_LENGTH = 48;
+/** The size of each table. It must be a power of two. */
 const SLOTS = 8_192;
 const WORDS_PER_ROW = MAX_LENGTH / 4;
 const FNV_PRIME = 0x01000193;
 
 /**
- * Recently decoded strings. Strings that repeat between objects, such as namespaces, labels and reasons, exist only once in memory.
- * The table is bounded: two strings with the same slot replace each other. Strings never reference the network buffer.
+ * Deduplicates recently decoded strings, so that 10,000 Jobs in the `shop` namespace share one "shop".
+ *
+ * Each string hashes to one slot, and stays there until another one takes its place. That bounds the memory, and a
+ * collision only costs a copy. The strings never reference the network buffer.
  */
 export class InternTable {
   readonly #fromBytes: (string | undefined)[] = emptySlots(SLOTS);
@@ -18,7 +21,7 @@ export class InternTable {
    */
   readonly #rows: Int32Array = new Int32Array(SLOTS * WORDS_PER_ROW);
   readonly #fromString: (string | undefined)[] = emptySlots(SLOTS);
-  /** Hash of the last returned string. */
+  /** The hash of the last string returned. It's a field so that the hot path needn't allocate a result object. */
   hash = 0;
   /** True if the table contained the last string that `fromBytes` returned. */
   found = false;
@@ -40,7 +43,7 @@ export class InternTable {
     this.found = known?.length === length && this.#isAt(slot, view, start, end, last);
     if (this.found) return known as string;
     const text = bytes.toString("utf8", start, end);
-    // Only ASCII strings have as many characters as bytes.
+    // Only store ASCII, because the lookup above compares a length in characters with one in bytes.
     if (text.length === length) {
       this.#fromBytes[slot] = text;
       this.#store(slot, view, start, end, last);
@@ -122,7 +125,10 @@ function wholeSeconds(seconds: number): string {
   return new Date(seconds * 1_000).toISOString().slice(0, -".000Z".length);
 }
 
-/** Makes a flat string. V8 keeps both parts of a concatenation and the whole string behind a slice in memory. */
+/**
+ * Makes a flat copy, because V8 would otherwise keep both halves of a concatenation, or the whole string behind a
+ * slice.
+ */
 function copy(ascii: string): string {
   return Buffer.from(ascii, "latin1").toString("latin1");
 }
