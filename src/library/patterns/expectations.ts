@@ -1,3 +1,10 @@
+// Tracks the creates and deletes that a cache doesn't show yet.
+//
+// Suppose that a reconcile creates a pod. Usually the response comes first, so its UID waits in `creations` for the
+// event. But the event can also overtake the response, and then the UID waits in `early` instead.
+//
+// A key's entry ends once everything has been observed, or with `forget`. The timeout only unblocks the key: its old
+// expectations stay until the next create or delete is expected.
 import { type Clock, getOrCreate, systemClock } from "../base/index.ts";
 
 /** As in Kubernetes' own controllers: https://pkg.go.dev/k8s.io/kubernetes/pkg/controller#pkg-constants */
@@ -18,7 +25,7 @@ class Expected {
   inFlight = 0;
   /** UIDs of created objects that are not in the cache yet. */
   readonly creations: Set<string> = new Set();
-  /** UIDs that appeared in the cache while requests were in flight. The next response may name one of them. */
+  /** UIDs that reached the cache while creates were in flight. One of the pending responses may name them. */
   readonly early: Set<string> = new Set();
   readonly deletions: Set<string> = new Set();
   readonly finalizerRemovals: Set<string> = new Set();
@@ -124,7 +131,7 @@ export class Expectations {
   #expect(key: string): Expected {
     const expected = this.#entry(key);
     if (this.satisfied(key)) {
-      // Late events of timed out expectations must not count for new ones.
+      // Start afresh, so that expectations that timed out don't block the key again.
       expected.inFlight = 0;
       for (const uids of [expected.creations, expected.early, expected.deletions]) uids.clear();
     }

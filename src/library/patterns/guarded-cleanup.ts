@@ -1,3 +1,9 @@
+// The writes that `LagGuard` allows once it has confirmed that no Job is running.
+//
+// Suppose that a reconcile clears `status.activeJob`, and then removes an annotation. Each patch requires the
+// resourceVersion that we last saw, starting with the one that was checked. If the object has changed, another Job may
+// have started, so we remember the requeue and send no further patches. An instance is only valid for the reconcile
+// that got it.
 import { StalewatchError } from "../base/index.ts";
 import { GateRequeue, LagRequeue, Requeue } from "../controller/index.ts";
 import {
@@ -71,7 +77,7 @@ export class GuardedCleanup<T extends KubeObject = KubeObject> {
     if (object.metadata.ownerReferences?.length) {
       throw this.#error("HAS_OWNER", "has an owner", "use removeFinalizer");
     }
-    // Checked last, because a Job that has just finished may have left state behind.
+    // Ask about leftover state last, because a Job that just finished may have left some behind.
     if (!leaseIsHeld && !(await noStateLeft())) return (this.#requeue ??= Requeue.after(GateRequeue));
     return this.removeFinalizer(name);
   }

@@ -1,3 +1,9 @@
+// Keeps a controller from concluding that no Job is running, only because its cache doesn't have the Job yet.
+//
+// Suppose that a reconcile creates a Job, and the user deletes the object a moment later. The next reconcile sees no
+// Job in the cache, and would remove the finalizer while the Job runs. So we first ask the API server about the Job
+// that the status names, and then about the holder of the run lease, which covers a Job that the status doesn't name
+// yet. Nothing is remembered between reconciles.
 import { type Counter, type Meter, recordOf, type Span, StalewatchError } from "../base/index.ts";
 import type { Lister } from "../cache/index.ts";
 import { ActiveJobRequeue, LagRequeue, Requeue } from "../controller/index.ts";
@@ -153,7 +159,7 @@ export class LagGuard<T extends KubeObject> {
     return response instanceof Requeue ? response : undefined;
   }
 
-  /** The object's Jobs in the cache. One with an undecodable status may be running. */
+  /** Returns the object's cached Jobs. One that we couldn't decode counts as running, to be safe. */
   #cachedJobs(object: DeepReadonly<T>, jobs: Lister<Job>): { job: DeepReadonly<Job>; isRunning: boolean }[] {
     const labels = this.#options.conventions.ownerLabels(object);
     const [first] = Object.entries(labels);
@@ -191,13 +197,13 @@ export class LagGuard<T extends KubeObject> {
     return isCached ? { result: "not_found", leaseIsHeld: true } : { result: "stale_cache", job: state.holder };
   }
 
-  /** Counts a lookup. `find` is undefined if there is nothing to look up. */
+  /** Runs a lookup and counts its result. `find` is undefined if there's nothing to look up. */
   async #lookup(
     source: LagSource,
     { meter, span }: LagGuardContext<T>,
     find: (() => Promise<JobLookup>) | undefined,
   ): Promise<JobLookup> {
-    this.#counters ??= countersOf(this.#options.controller, meter);
+    this.#counters ??= createCounters(this.#options.controller, meter);
     const lookup = find ? await find() : NO_REFERENCE;
     this.#counters[source][lookup.result].inc();
     if (lookup.result === "stale_cache") {
@@ -207,8 +213,8 @@ export class LagGuard<T extends KubeObject> {
   }
 }
 
-/** Each series starts at 0. */
-function countersOf(controller: string, meter: Meter): LagCounters {
+/** Creates every series up front, so that each starts at 0. */
+function createCounters(controller: string, meter: Meter): LagCounters {
   const checks = meter.counter(lagChecksTotal);
   return recordOf(lagSources, (source) =>
     recordOf(lagLookupResults, (result) => checks.labels({ controller, source, result })),

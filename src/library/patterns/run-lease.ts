@@ -1,3 +1,9 @@
+// Decides whether a run lease is still held, so that two Jobs never work on the same thing at once.
+//
+// Suppose that a controller acquires the lease for `apply-7`, and crashes before it creates that Job. For a minute, the
+// lease counts as held, because the Job may be about to appear. After that, it's free unless one of the Job's pods is
+// running. `runLeaseState` is pure, and says what it needs to know next, so that `confirmRunLease` sends only the reads
+// that matter.
 import { requireOneName, withAliases } from "../base/index.ts";
 import {
   type DeepReadonly,
@@ -57,7 +63,7 @@ export function runLeaseState(
     owner: `the rule set of lease ${lease.metadata.name}`,
   });
   const state = evaluate(lease, input, now, rules);
-  // Plain JavaScript that reads the deprecated `live` must not take a held lease for a free one.
+  // Keep the deprecated `live` field, or plain JavaScript that reads it would mistake a held lease for a free one.
   return withAliases(state, { live: state.held });
 }
 
@@ -141,7 +147,7 @@ async function hasRunningPod(live: Pick<LiveReader, "list">, job: ObjectRef): Pr
 }
 
 /**
- * A lease can contain any text. Job names are limited to 63 characters:
+ * Whether a Job could have this name. A lease's holder can be any text, but Job names are limited to 63 characters:
  * https://kubernetes.io/docs/concepts/workloads/controllers/job/#writing-a-job-spec
  */
 function isJobName(name: string): boolean {

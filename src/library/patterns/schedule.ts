@@ -1,3 +1,8 @@
+// Computes when a periodic operation is next due, from times that the caller stores in the object.
+//
+// Suppose that 500 objects are created together, and each checks for drift every 30 minutes. Each gets up to three
+// extra minutes, derived from its UID. That spreads the checks out, and a restarted controller computes the same times,
+// which it wouldn't with random jitter.
 import { parseDuration, StalewatchError } from "../base/index.ts";
 import type { Interval } from "../controller/index.ts";
 
@@ -128,10 +133,13 @@ export function doubledMs(baseMs: number, nth: number, longestMs: number): numbe
   return Math.min(baseMs * 2 ** Math.max(nth - 1, 0), longestMs);
 }
 
-/** Tolerated difference between the clocks of two machines. */
+/** A recorded time may be this far in the future, because the clocks of two machines can differ. */
 const MAX_SKEW_MS = 60_000;
 
-/** Whether a recorded time is in the future, because a clock was set back since. Counting from it would delay everything. */
+/**
+ * Whether a recorded time is in the future, as happens after a clock is set back. Counting from it would delay
+ * everything.
+ */
 export function isInFuture(at: number, now: number): boolean {
   return at - now > MAX_SKEW_MS;
 }
@@ -152,8 +160,8 @@ function uidJitterMs(uid: string | undefined, intervalMs: number): number {
 }
 
 /**
- * 32-bit FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) over UTF-16 units. Its upper bits are similar for similar texts, so the
- * finalizer of MurmurHash3 follows (https://github.com/aappleby/smhasher, public domain).
+ * 32-bit FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) over UTF-16 units. Similar texts give similar upper bits,
+ * so we mix them with MurmurHash3's finalizer (https://github.com/aappleby/smhasher, public domain).
  */
 function hash32(text: string): number {
   let hash = 0x811c9dc5;
