@@ -44,8 +44,8 @@ const subjectAccessReviews: Resource<SubjectAccessReview> = defineResource<Subje
 export const reviewTypes: readonly Resource[] = [tokenReviews, subjectAccessReviews];
 
 /**
- * Every listener checks the permission for this path, and never the path of the request: by default, `system:discovery` allows each
- * authenticated user to get `/api/*`, which includes our API.
+ * We always check the permission for this path, never the requested one. By default, `system:discovery` lets every
+ * authenticated user get `/api/*`, which would include our API.
  */
 const PERMISSION = { verb: "get", path: "/metrics" };
 
@@ -62,18 +62,25 @@ interface Decision {
   readonly expiresAt: number;
 }
 
+/** How long we trust an allowed token, and so how long a revoked permission keeps working. */
 const ALLOWED_MS = 60_000;
-/** Short, so that a new permission works soon. */
+/** Rejections expire sooner, so that a newly granted permission works quickly. */
 const REJECTED_MS = 10_000;
+/** Covers both reviews of one token. */
 const REVIEW_TIMEOUT_MS = 5_000;
+/** Failed reviews are logged at most this often. */
 const LOG_INTERVAL_MS = 60_000;
+/** How many allowed tokens we cache, and how many rejected ones. */
 const MAX_DECISIONS = 100;
-/** Limits what clients with random tokens can send to the API server. */
+/** The most reviews in progress at once. It limits the API server load that clients with random tokens can cause. */
 const MAX_REVIEWS = 20;
-/** Per IP address, so that one client cannot use all of them. */
+/** The same limit per IP address, so that one client can't use up all of them. */
 const MAX_REVIEWS_OF_CLIENT = 4;
 
-/** Options of the reviewer's client: clients with random tokens cause requests under the identity of this process. */
+/**
+ * The rate limit for the reviewer's client, because anyone with a random token can make us send requests under our own
+ * identity.
+ */
 export const reviewLimits = { qps: 50, burst: 50 };
 
 const UNAUTHENTICATED: Rejection = {
@@ -82,7 +89,14 @@ const UNAUTHENTICATED: Rejection = {
   message: "send a valid token for this cluster: Authorization: Bearer TOKEN",
 };
 
-/** Decides whether the user of a bearer token may read metrics. The API server reviews each token, and decisions are kept for a while. */
+/**
+ * Decides whether a bearer token's user may read metrics.
+ *
+ * When Prometheus scrapes with its service account token, we send a TokenReview to learn who that is, and a
+ * SubjectAccessReview to check the permission. The decision is cached until it expires or newer ones displace it, and
+ * concurrent requests with one token share a review. If the API server can't be asked, we respond with 503 and cache
+ * nothing.
+ */
 export class Authorizer {
   readonly #reviewer: Reviewer;
   readonly #env: AppEnv;
@@ -120,7 +134,7 @@ export class Authorizer {
     if (known && this.#env.clock.monotonic() < known.expiresAt) return known.rejection;
     const running = this.#reviews.get(key);
     if (running) return running.result;
-    // A token that was allowed before has priority over new ones.
+    // A token that was allowed before is exempt from the limits, so that a flood of new ones can't lock out Prometheus.
     const clientReviews = [...this.#reviews.values()].filter((review) => review.client === client).length;
     const isFull = this.#reviews.size >= MAX_REVIEWS || clientReviews >= MAX_REVIEWS_OF_CLIENT;
     if (!wasAllowed && isFull) return unavailable("too many new tokens, try again");

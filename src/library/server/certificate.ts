@@ -13,10 +13,18 @@ export interface CertificateOptions {
   readonly env: AppEnv;
 }
 
-/** Watching files is unreliable: the kubelet replaces a symlink to their folder. */
+/**
+ * We poll, because watching the files is unreliable: the kubelet updates them by swapping a symlink to their folder.
+ */
 const RELOAD_MS = 10_000;
 
-/** The certificate of HTTPS servers. Reads its files again regularly, and keeps the last valid pair. */
+/**
+ * The certificate that our HTTPS servers present.
+ *
+ * When cert-manager renews the Secret and the kubelet updates the files, new connections get the new certificate at the
+ * next reload. If the files are missing or don't match, we keep the last valid pair until they're fixed, and log that
+ * once.
+ */
 export class ServingCertificate {
   readonly #options: CertificateOptions;
   readonly #servers: Server[] = [];
@@ -38,7 +46,7 @@ export class ServingCertificate {
     return new ServingCertificate(options, await readPair(directory, setBy));
   }
 
-  /** Uses this certificate for new connections to the server, also after it has changed. */
+  /** Makes the server use this certificate for new connections, including after each reload. */
   addTo(server: Server): void {
     this.#servers.push(server);
     server.setSecureContext(contextOf(this.#pair));
@@ -68,7 +76,7 @@ export class ServingCertificate {
       env.log.info("Reloaded certificate", { directory });
     } catch (error) {
       this.#failures += 1;
-      // The first failure may only mean that the files were read while they changed.
+      // Only log the second failure in a row. The first may just mean that we read the files while they were changing.
       if (this.#failures === 2) env.log.error("Keeping old certificate", { error: messageOf(error) });
     }
   }
@@ -78,7 +86,7 @@ function contextOf(pair: KeyPair): SecureContextOptions {
   return { ...pair, minVersion: "TLSv1.2" };
 }
 
-/** Kubernetes allows no larger Secret. */
+/** The size limit of a Kubernetes Secret. */
 const MAX_FILE_BYTES = 1 << 20;
 
 async function readPair(directory: string, setBy: string): Promise<KeyPair> {

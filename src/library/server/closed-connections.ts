@@ -2,10 +2,13 @@ import type { AppEnv } from "./api.ts";
 
 type Reason = "too many connections" | "too many pipelined requests" | "client reads too slowly";
 
-/** Short enough to explain a problem while it lasts. */
+/** How long we collect before logging: short enough that the line appears while the problem is still going on. */
 const LOG_DELAY_MS = 10_000;
 
-/** Logs the connections that a listener closed to protect its process: one line per reason, with their number. */
+/**
+ * Logs the connections that a listener closed to protect the process. A flood of 1,000 becomes one line per reason with
+ * a count, and then counting starts over.
+ */
 export class ClosedConnections {
   readonly #listener: string;
   readonly #env: AppEnv;

@@ -17,19 +17,18 @@ interface Connection {
 }
 
 /**
- * The connections of a server. No client can use much memory:
+ * Limits how much memory a server's clients can tie up. Suppose that a port scanner opens 1,000 connections and leaves
+ * them idle: Prometheus must still get through.
  *
- * - A connection has one request in progress, and another one may wait. Clients that pipeline more are disconnected, because Node
- *   parses and keeps up to thousands of requests that arrive together.
- * - A response must be read within a minute.
- * - The number of connections is limited. A new connection replaces the one that was idle for the longest time, or the slowest reader,
- *   so idle clients cannot lock out others.
+ * The number of connections is capped. A new one replaces the one that has been idle the longest, or else the slowest
+ * reader. A response must be read within a minute. Each connection may have one request in progress and one waiting. We
+ * disconnect clients that pipeline more, because Node parses and keeps thousands of requests if they arrive together.
  *
- * Node's own limits do not give this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts completed requests,
- * and `timeout` restarts whenever a client reads.
+ * Node's own limits don't do this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts
+ * completed requests, and `timeout` restarts whenever the client reads.
  */
 export class Connections {
-  /** Least recently active first. */
+  /** Ordered from least to most recently active. An entry ends when its socket closes. */
   readonly #connections: Map<string, Connection> = new Map();
   readonly #handler: RequestListener;
   readonly #clock: AppEnv["clock"];
@@ -45,7 +44,7 @@ export class Connections {
   serve(server: Server): void {
     server.on("connection", (socket) => this.#add(socket));
     server.on("request", (request, response) => this.#onRequest(request, response));
-    // Without this listener, Node serves such requests itself, however many there are.
+    // Without this listener, Node would respond to requests with an `Expect` header itself, bypassing our limits.
     server.on("checkExpectation", (request, response) => this.#onRequest(request, response));
   }
 
@@ -98,7 +97,7 @@ export class Connections {
   }
 }
 
-/** Identifies a connection: its TCP socket and its TLS socket have the same addresses. */
+/** Identifies a connection by its addresses, which its TCP socket and its TLS socket have in common. */
 function idOf({ remoteAddress, remotePort, localAddress }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localAddress}`;
 }

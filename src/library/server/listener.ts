@@ -56,13 +56,17 @@ export interface ListenerOptions {
   log?: Log;
 }
 
-/** Limits slow clients. Connections stay open for longer than a scrape interval of one minute. */
+/**
+ * Limits slow clients. The keep-alive is longer than a one-minute scrape interval, so that Prometheus can reuse its
+ * connection.
+ */
 const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: 75_000 };
 const OPTIONS = {
   ...TIMEOUTS,
-  // Every request gets to its handler. Those that Node serves itself have no limit.
+  // Send every request to our handler. Any that Node rejected itself would bypass the limits in connections.ts.
   requireHostHeader: false,
-  // Node parses all pipelined requests of one read, even after their connection is closed. This halves the cost, from Node 24.12.
+  // Node parses all pipelined requests in one read, even after we've closed the connection. From Node 24.12, this
+  // halves that cost.
   optimizeEmptyRequests: true,
 };
 
@@ -84,7 +88,7 @@ export class Listener {
     this.#clock = clock;
     const respond: RequestListener = (request, response) => {
       if (this.#closing) response.setHeader("connection", "close");
-      // Otherwise, the connection stays open for the next request.
+      // During shutdown, close the connection after this response. It would otherwise stay open for the next request.
       response.once("close", () => this.#closing && setImmediate(() => server.closeIdleConnections()));
       handler(request, response);
     };

@@ -24,29 +24,29 @@ const PAGE_COMPRESSION_LEVEL = 6;
 const PAGE_BROTLI: BrotliOptions = {
   params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 17 },
 };
-/** The script and the styles never change, so they are compressed once, as well as possible. */
+/** The script and styles never change, so we compress them once at the highest quality, and keep the result. */
 const ASSET_TYPES = /^text\/(css|javascript)/;
 const compressedAssets: Map<string, Promise<Buffer>> = new Map();
 const PAGE_TYPES = /^text\/(html|css|javascript)/;
-/** Maximum number of different pages that wait to be rendered. */
+/** With this many different pages waiting to be rendered, requests for another one get a 503. */
 const MAX_RENDERING = 16;
 /**
- * After each page, rendering pauses for as long as the page took, so that half of the time remains for everything else. A page that
- * waited for an attached registry needs no longer pause.
+ * After each page, rendering pauses for as long as that page took, which leaves half of the time for everything else.
+ * The pause is capped, because a slow page may only have been waiting for an attached registry.
  */
 const MAX_PAUSE_MS = 1_000;
-/** Bytes per write. With TLS, each write is copied. */
+/** Bytes per write. We keep writes small, because TLS copies each one. */
 const CHUNK = 65_536;
-/** Maximum size of the pages that clients are reading, unless a single page is larger. */
+/** The most bytes that we hold for pages that clients are still reading, unless a single page is larger. */
 const MAX_SENDING = 32 * 1_024 * 1_024;
 
 /**
- * Renders the pages of a listener and sends them. Clients can ask for many large pages and read them slowly, but neither needs much
- * memory or delays other listeners:
+ * Renders and sends a listener's pages, so that clients can't use up our memory or starve other work.
  *
- * - Requests for the same page share it while it waits or is rendered. Different pages are rendered one after the other, with pauses.
- * - Between the chunks of a page, the event loop handles other requests.
- * - If the pages that clients are reading become too large, the connections that read the oldest page are closed.
+ * Suppose that two Prometheus replicas scrape a large /metrics page at the same moment. They share one rendering, which
+ * we drop once both have read it, so a later scrape never gets old data. Different pages are rendered one at a time,
+ * with pauses, and sent in chunks so that other requests get a turn. If unread pages take up too much memory, we
+ * disconnect the readers of the oldest.
  */
 export class Pages {
   readonly #rendering: Map<string, Promise<EncodedPage>> = new Map();
@@ -55,7 +55,7 @@ export class Pages {
   readonly #readers: Map<EncodedPage, Set<Response>> = new Map();
   readonly #clock: AppEnv["clock"];
   readonly #closed: ClosedConnections;
-  /** Monotonic time. */
+  /** The monotonic time before which the next page must not be rendered. */
   #pausedUntil = 0;
 
   constructor(listener: string, env: AppEnv) {
@@ -65,7 +65,7 @@ export class Pages {
 
   /** Sends the page that `render` returns, compressed if the client accepts that. Requests with the same `key` may share the page. */
   async send(request: Request, response: Response, key: string, render: () => Page | Promise<Page>): Promise<void> {
-    const encoding = bestEncodingOf(request);
+    const encoding = chooseEncoding(request);
     const id = `${key} ${encoding}`;
     if (!this.#rendering.has(id) && this.#rendering.size >= MAX_RENDERING) {
       response.setHeader("retry-after", "1");
@@ -126,7 +126,7 @@ export class Pages {
 }
 
 /** Every browser that accepts Brotli accepts gzip too. */
-function bestEncodingOf(request: Request): EncodedPage["encoding"] {
+function chooseEncoding(request: Request): EncodedPage["encoding"] {
   if (request.acceptsEncodings("gzip", "identity") !== "gzip") return undefined;
   return request.acceptsEncodings("br") ? "br" : "gzip";
 }
