@@ -1,6 +1,12 @@
 import { type Clock, sleep, systemClock, VirtualClock } from "../library/base/index.ts";
 
-/** Counts requests and reads in progress, so that `settle` knows when the cluster is idle. */
+/**
+ * Tracks what the cluster and its clients are doing, so that `settle` knows when everything is idle.
+ *
+ * Suppose that a test creates an object, and its controller reacts by creating a Job. No timer is involved, so the
+ * clock alone can't tell when that's over. We count open requests, clients that are still processing a chunk, and every
+ * step in between.
+ */
 export class Activity {
   readonly #clock: Clock;
   #count = 0;
@@ -25,7 +31,7 @@ export class Activity {
     return this.#busyReaders === 0 && this.#openRequests === 0;
   }
 
-  /** Records an event that no timer announces. */
+  /** Records activity that didn't come from a timer, and that the clock would otherwise miss. */
   note(): void {
     this.#count += 1;
     if (this.#clock instanceof VirtualClock) this.#clock.noteActivity();
@@ -47,7 +53,7 @@ export class Activity {
   }
 }
 
-/** Without activity for this long, connections count as idle. */
+/** In real time, the cluster counts as idle after this long without activity. */
 const QUIET_MS = 40;
 const LOOK_EVERY_MS = 10;
 

@@ -1,3 +1,8 @@
+// Serves gets, lists and watches, with kube-apiserver's rules for resourceVersions.
+//
+// Suppose that the store is at revision 50, and the replica's watch cache at 47. A list without a resourceVersion
+// returns 50, and one with "0" returns 47. One with "49" waits for the cache, and gets a 504 if that takes more than 3
+// s. Later pages read the revision in their continue token, until it's compacted.
 import { countLeading, parseJson } from "../../library/base/index.ts";
 import { keyOf } from "../../library/kube/index.ts";
 import { badRequest, expired, notFound, tooLargeVersion } from "../errors.ts";
@@ -32,7 +37,7 @@ export interface List {
 interface Position {
   /** The list contains the objects as of this revision. */
   readonly revision: number;
-  /** The resourceVersion of the list. It is newer than `revision` if the cache has seen progress without events. */
+  /** The list's resourceVersion. It's newer than `revision` if the cache has seen progress without any events. */
   readonly version: number;
   /** The last key of the previous page. */
   readonly after: string | undefined;
@@ -46,7 +51,7 @@ type CollectionRequest = ResourceRequest & { readonly selection: Selection; read
 export async function list(store: Store, request: CollectionRequest): Promise<List> {
   const { resource, selection } = request;
   const { namespace } = request.path;
-  const position = await positionOf(store, request);
+  const position = await choosePosition(store, request);
   const all = store.read(resource, position.revision);
   const items: StoredObject[] = [];
   let remaining = 0;
@@ -68,7 +73,7 @@ export async function list(store: Store, request: CollectionRequest): Promise<Li
   return { items, meta: { resourceVersion, ...more, ...(!selection.selective && { remainingItemCount: remaining }) } };
 }
 
-async function positionOf(store: Store, { replica, resource, options }: CollectionRequest): Promise<Position> {
+async function choosePosition(store: Store, { replica, resource, options }: CollectionRequest): Promise<Position> {
   const { limit, resourceVersion: asked, match } = options;
   if (options.continue !== "") return positionFromToken(store, options);
   if (asked === "") {
@@ -93,7 +98,7 @@ async function positionOf(store: Store, { replica, resource, options }: Collecti
 async function consistentRevision(store: Store, replica: Replica, resource: ServedResource): Promise<number> {
   const revision = store.revision;
   if (await replica.catchUp(revision)) replica.confirm(resource, revision);
-  // Compaction may have removed this revision during the wait. A newer one is as consistent.
+  // That revision may have been compacted during the wait. A newer one is just as consistent.
   return Math.max(revision, store.compacted);
 }
 

@@ -1,3 +1,8 @@
+// Delays or fails requests, either before or after they're executed.
+//
+// For example, a fault that loses one response lets a create succeed, and then resets the connection. Each match uses
+// up one of a fault's `left`, and it ends at zero or with `stop`. If several match before execution, their delays add
+// up, and the first error wins.
 import { type Clock, sleep } from "../../library/base/index.ts";
 import type { ResourceRequest, Verb } from "../api/request.ts";
 import { connectionReset, type StatusError } from "../errors.ts";

@@ -1,3 +1,8 @@
+// A small Job controller for the embedded cluster, which writes the same kind of statuses and Events as the real one.
+//
+// Suppose that a Job's pod fails. We count it, wait 10 s, and create another. Once the failures exceed `backoffLimit`,
+// we set FailureTarget, delete the remaining pods, and set Failed only after they've terminated. Everything is derived
+// from the Job and its pods, so nothing is remembered here. pod-runner.ts runs the pods.
 import { formatTime } from "../../library/base/index.ts";
 import {
   type Condition,
@@ -65,8 +70,8 @@ function start(cluster: EmbeddedCluster, job: Job, now: number): Job {
 }
 
 /**
- * Records finished pods in `uncountedTerminatedPods`, removes their finalizers, and then adds them to the counts. So a crash cannot count a
- * pod twice.
+ * Counts finished pods in the real controller's three steps: list them in `uncountedTerminatedPods`, remove their
+ * finalizers, and add them to the totals. That order keeps a crash from counting a pod twice.
  */
 function countFinished(cluster: EmbeddedCluster, job: Job, { uncounted }: PodCount): Job {
   if (uncounted.length === 0) return job;
@@ -116,7 +121,7 @@ function finish(cluster: EmbeddedCluster, job: Job, count: PodCount, decision: D
 function managePods(cluster: EmbeddedCluster, job: Job, count: PodCount, outcome: PodOutcome): number {
   const now = cluster.clock.now();
   const { active, ready, terminating } = count;
-  const missing = wantedActive(job) - active.length;
+  const missing = countWantedPods(job) - active.length;
   const surplus = missing < 0 ? active.slice(missing) : [];
   for (const pod of surplus) deletePod(cluster, job, pod);
   const waitMs = failureBackoffMs(job.status.failed ?? 0) - (now - lastFailure(cluster, job));
@@ -134,6 +139,7 @@ function managePods(cluster: EmbeddedCluster, job: Job, count: PodCount, outcome
   return Math.min(again, deadlineLeftMs(job, now));
 }
 
+/** How soon we try again to create a pod that the simulated quota rejected. */
 const QUOTA_RETRY_MS = 60_000;
 
 function rejectPod(cluster: EmbeddedCluster, job: Job): void {
@@ -242,7 +248,7 @@ const overDeadline: Decision = {
   message: "Job was active longer than specified deadline",
 };
 
-/** Returns the condition that finishes the Job. Failure has priority, as in the Job controller. */
+/** Returns how the Job ends, or undefined if it continues. As in the real Job controller, failure takes precedence. */
 function decide(job: Job, active: number, now: number): Decision | undefined {
   const { succeeded = 0, failed = 0 } = job.status;
   const { completions, backoffLimit = 6 } = job.spec;
@@ -261,7 +267,7 @@ function deadlineLeftMs(job: Job, now: number): number {
 }
 
 /** Returns the number of pods that should be active now. */
-function wantedActive(job: Job): number {
+function countWantedPods(job: Job): number {
   const { suspend, parallelism = 1, completions } = job.spec;
   if (suspend) return 0;
   const { succeeded = 0 } = job.status;

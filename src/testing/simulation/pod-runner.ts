@@ -35,8 +35,12 @@ const NEVER_STARTED: ContainerState = {
 };
 
 /**
- * Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write.
- * test/long/node/simulated-kubelet.test.ts compares both with those of a real node.
+ * Simulates the scheduler and the kubelet: it moves each pod through its phases, and writes the statuses and Events
+ * that they would. test/long/node/simulated-kubelet.test.ts compares those with a real node's.
+ *
+ * A pod that's meant to fail after 5 s is scheduled after 100 ms, starts 400 ms later, and then exits with code 1. Each
+ * pod has at most one timer, for its next step. A deletion replaces that step with termination, and the timer is
+ * canceled once the pod is gone.
  */
 export class PodRunner {
   readonly #cluster: EmbeddedCluster;
@@ -124,7 +128,10 @@ export class PodRunner {
     this.#report(pod, { phase: "Pending", hasSandbox: true, state: { waiting: { reason, message } } });
   }
 
-  /** The phase changes only after the sandbox has stopped. */
+  /**
+   * Writes two updates, as the kubelet does: the container exits first, and the phase only changes once the sandbox has
+   * stopped.
+   */
   #exit(pod: Pod, exitCode: number): void {
     const reason = exitCode === 0 ? "Completed" : "Error";
     const startedAt = pod.status.containerStatuses?.[0]?.state?.running?.startedAt ?? this.#now();

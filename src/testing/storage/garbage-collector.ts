@@ -1,3 +1,8 @@
+// The embedded cluster's garbage collector and namespace controller.
+//
+// When a test deletes a CronJob, its Jobs disappear on the next timer tick, and their pods after that, so that clients
+// see the same intermediate states as in a real cluster. We find them through an index of dependents by owner, which
+// follows every change and is rebuilt after a rollback.
 import { type Clock, getOrCreate, type Timer } from "../../library/base/index.ts";
 import { keyOf, type OwnerReference } from "../../library/kube/index.ts";
 import { FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
@@ -40,6 +45,7 @@ class GarbageCollector {
   readonly #services: Storage;
   /** Dependents by the UID of their owner. */
   readonly #dependents: Map<string, Map<string, Item>> = new Map();
+  /** The objects to examine in the next round of work. */
   readonly #waiting: Map<string, Item> = new Map();
   readonly #scheduleWork: () => void;
 
@@ -112,11 +118,14 @@ class GarbageCollector {
     if (blocking.length === 0) this.#dropFinalizer(item, FOREGROUND);
   }
 
-  /** Deletes a dependent if none of its owners exists. */
+  /**
+   * Deletes a dependent if all of its owners are gone or waiting for it. Otherwise, only removes the references to
+   * those that are.
+   */
   #checkDependent(item: Item, object: StoredObject): void {
     const references = object.metadata.ownerReferences ?? [];
     if (references.length === 0) return;
-    const states = new Map(references.map((reference) => [reference.uid, this.#stateOf(reference, object)]));
+    const states = new Map(references.map((reference) => [reference.uid, this.#classifyOwner(reference, object)]));
     const all = [...states.values()];
     if (all.includes("exists")) {
       if (all.some((state) => state !== "exists")) {
@@ -130,7 +139,7 @@ class GarbageCollector {
     this.#services.deleter.delete(item.resource, object.metadata, { propagationPolicy });
   }
 
-  #stateOf(reference: OwnerReference, dependent: StoredObject): "exists" | "gone" | "waiting" {
+  #classifyOwner(reference: OwnerReference, dependent: StoredObject): "exists" | "gone" | "waiting" {
     const owner = this.#ownerOf(reference, dependent);
     if (!owner) return "exists";
     const object = this.#get(owner);

@@ -1,3 +1,7 @@
+// Keeps `metadata.managedFields` up to date, which records who owns each field for server-side apply.
+//
+// Suppose that Helm applies a Deployment with 2 replicas, and an autoscaler then updates that to 5. The autoscaler now
+// owns `spec.replicas`, and Helm loses it. A manager's entry is removed once it owns nothing.
 import { isDeepStrictEqual } from "node:util";
 import type { Json } from "../../library/base/index.ts";
 import { partsOf, pathOfPart } from "./field-schema.ts";
@@ -36,14 +40,17 @@ const UNOWNED = new Set([
   "managedFields",
 ]);
 
-/** Shared, because each stored object has dozens. */
+/** One shared instance, because every stored object has dozens of leaves. */
 const LEAF: FieldTree = {};
 
 export function isLeaf(tree: FieldTree): boolean {
   return tree === LEAF || Object.keys(tree).length === 0;
 }
 
-/** Returns the fields that the manager of a write owns, and the entries of all others. Its applies and updates count as two managers. */
+/**
+ * Returns the fields that a write's manager owns, and everyone else's entries. A manager's applies and updates are
+ * tracked separately.
+ */
 export function managersOf(
   object: StoredObject,
   write: ManagedWrite,
@@ -121,7 +128,7 @@ function without(tree: FieldTree, removed: FieldTree): FieldTree {
   const rest = { ...tree };
   for (const [key, below] of Object.entries(removed)) {
     const owned = rest[key];
-    // The manager of an empty map keeps it when its content changes.
+    // Whoever owns an empty map keeps it when someone else adds to it.
     if (!owned || isLeaf(owned) !== isLeaf(below)) continue;
     rest[key] = without(owned, below);
     if (isLeaf(rest[key])) delete rest[key];

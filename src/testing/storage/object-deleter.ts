@@ -1,3 +1,8 @@
+// Deletes objects as the API server's registry does (k8s.io/apiserver registry/rest/delete.go).
+//
+// An object is only removed at once if it has no finalizers and no grace period. A running pod, for example, just gets
+// a deletionTimestamp, and stays until the simulated kubelet deletes it again with a grace period of 0. Dependents are
+// left to garbage-collector.ts.
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, formatTime } from "../../library/base/index.ts";
 import type { ObjectRef } from "../../library/kube/index.ts";
@@ -37,12 +42,12 @@ export class ObjectDeleter {
   delete(resource: ServedResource, ref: ObjectRef, options: DeleteOptions): Deleted {
     const current = this.#store.require(resource, ref);
     checkPreconditions(resource, current, options);
-    const finalizers = finalizersFor(resource, current.metadata, options);
+    const finalizers = chooseFinalizers(resource, current.metadata, options);
     const grace = resource.rules.graceSeconds?.(current, options.gracePeriodSeconds) ?? 0;
     const metadata = this.#marked(current.metadata, grace);
     if (finalizers.length > 0) metadata.finalizers = finalizers;
     else delete metadata.finalizers;
-    // With a grace period of zero, a client would conclude that the namespace is gone.
+    // Omit the grace period, because a client that saw 0 would conclude that the namespace is gone.
     if (resource.rules.terminating) delete metadata.deletionGracePeriodSeconds;
     const next: StoredObject = { ...(resource.rules.terminating?.(current) ?? current), metadata };
     if (!resource.rules.terminating && metadata.deletionGracePeriodSeconds === 0 && finalizers.length === 0) {
@@ -65,8 +70,11 @@ export class ObjectDeleter {
   }
 }
 
-/** Orphan and Foreground are finalizers, which the garbage collector removes after it has handled the dependents. */
-function finalizersFor(resource: ServedResource, metadata: StoredMeta, options: DeleteOptions): string[] {
+/**
+ * Returns the finalizers after a delete. The Orphan and Foreground policies each add one, which the garbage collector
+ * removes once it has handled the dependents.
+ */
+function chooseFinalizers(resource: ServedResource, metadata: StoredMeta, options: DeleteOptions): string[] {
   const own = metadata.finalizers ?? [];
   const others = own.filter((finalizer) => finalizer !== ORPHAN && finalizer !== FOREGROUND);
   switch (options.propagationPolicy) {

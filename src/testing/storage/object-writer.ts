@@ -1,3 +1,9 @@
+// Creates and updates objects as the API server's registry does, with system fields, defaults, validation and
+// generations.
+//
+// Suppose that a controller updates a Job with a changed spec and status. The status is ignored, because that needs the
+// subresource, and the generation goes up. Sending the same update again writes nothing, so it triggers no event. An
+// update that removes a deleted object's last finalizer removes the object.
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, formatTime, type Random } from "../../library/base/index.ts";
 import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
@@ -70,12 +76,12 @@ export class ObjectWriter {
     bumpGeneration(resource, next, current, options);
     recordManager(resource, next, current, this.#manager(options));
     if (options.dryRun) return next;
-    if (!isFinished(resource, next)) return this.#store.put(resource, next);
+    if (!isRemovable(resource, next)) return this.#store.put(resource, next);
     this.#store.remove(resource, next);
     return next;
   }
 
-  /** Combines the new object with those fields of the stored one that this write cannot change. */
+  /** Combines the new object with the stored fields that this write isn't allowed to change. */
   #merged(resource: ServedResource, current: StoredObject, wanted: StoredObject, options: WriteOptions): StoredObject {
     const old = current.metadata;
     const keepsMetadata = options.subresource === "status" && resource.custom;
@@ -131,6 +137,7 @@ export class ObjectWriter {
   }
 }
 
+/** Metadata that an update can't change. */
 const SYSTEM_FIELDS = [
   "name",
   "generateName",
@@ -152,8 +159,8 @@ function dropEmpty(metadata: StoredMeta): void {
   }
 }
 
-/** A deleted object without finalizers or a grace period is removed by its next update. */
-function isFinished(resource: ServedResource, object: StoredObject): boolean {
+/** Whether a deleted object can now be removed, because it has no finalizers and no grace period left. */
+function isRemovable(resource: ServedResource, object: StoredObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (resource.rules.terminating) return false;
   return deletionTimestamp !== undefined && deletionGracePeriodSeconds === 0 && finalizers.length === 0;

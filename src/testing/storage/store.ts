@@ -1,3 +1,8 @@
+// The embedded cluster's etcd: the current objects, and a log of the changes that led to them.
+//
+// Suppose that the store is at revision 50, and a lagging replica is still at 47. A read from that replica starts with
+// the current objects, and undoes the last three changes. Watches replay the same log. Old entries are compacted away
+// once there are 25% more than `historySize`, and a watch from before that point gets a 410.
 import { type Clock, countLeading, getOrCreate } from "../../library/base/index.ts";
 import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
 import { notFound } from "../errors.ts";
@@ -31,7 +36,7 @@ export class Store {
     return this.#compacted + this.#log.length;
   }
 
-  /** Changes up to this revision are deleted. Watches and reads cannot start before it. */
+  /** Changes up to this revision have been discarded, so watches and reads can't start before it. */
   get compacted(): number {
     return this.#compacted;
   }
@@ -65,7 +70,7 @@ export class Store {
     return object;
   }
 
-  /** Returns the changes after a revision, oldest first, as far as they are not compacted. */
+  /** Returns the changes after a revision, oldest first, except those that were compacted. */
   changesSince(after: number): readonly Change[] {
     return this.#log.slice(Math.max(after - this.#compacted, 0));
   }
@@ -114,7 +119,7 @@ export class Store {
     for (const listener of this.#rollbackListeners) listener();
   }
 
-  /** Calls `listener` after each rollback. Data derived from earlier changes is invalid then. */
+  /** Calls `listener` after each rollback, which invalidates anything derived from earlier changes. */
   onRollback(listener: () => void): void {
     this.#rollbackListeners.add(listener);
   }

@@ -26,11 +26,16 @@ export function embeddedConnection(transport: Transport, namespace: string): Clu
   return { server: "embedded", contextName: undefined, namespace, source: "embedded", transport, ...closing };
 }
 
-/** Sends requests to the server without sockets, on the cluster's clock. */
+/**
+ * Sends requests to the embedded API server without sockets, and runs their timeouts on the cluster's clock.
+ *
+ * So a test can stall a watch, advance the virtual clock by ten minutes, and see the client time out without any real
+ * waiting. Every step is reported to `Activity`, so that `settle` waits for it.
+ */
 export class InProcessTransport implements Transport {
   readonly #services: TransportServices;
   readonly #closing = new AbortController();
-  /** The API server of each named connection. */
+  /** Each named connection sticks to the API server that it first reached, for the life of the transport. */
   readonly #connections: Map<string, Replica> = new Map();
 
   constructor(services: TransportServices) {

@@ -1,3 +1,8 @@
+// One API server, whose watch cache receives each write `lagMs` after it's committed.
+//
+// With a lag of 2 s, a client that creates a Job and then lists with resourceVersion=0 doesn't see it, and its watch
+// gets the event 2 s later. A consistent read waits for the cache instead. The replica stores no objects: it only works
+// out which revision of the store it may show.
 import { type Clock, sleep } from "../../library/base/index.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Store } from "../storage/store.ts";
@@ -16,6 +21,7 @@ export class Replica {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #progressNotifyMs: number;
+  /** By resource type, the newest revision that a consistent read returned. Cleared by a rollback. */
   readonly #confirmed: Map<string, number> = new Map();
 
   constructor(store: Store, clock: Clock, progressNotifyMs: number) {

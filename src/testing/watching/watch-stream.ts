@@ -29,13 +29,20 @@ interface WatchServices {
   readonly onClose: (stream: WatchStream) => void;
 }
 
-/** An event to deliver: visible to the replica at `at` plus its lag, and sent after the delay of the resource type. */
+/** An event waiting to be delivered. It's due at `at`, plus the replica's lag, plus any delay injected for its type. */
 interface PendingFrame {
   readonly at: number;
   readonly bytes: Chunk | undefined;
 }
 
-/** One watch: encodes changes and delivers them in order, subject to the replica's lag and injected faults. */
+/**
+ * One open watch. It encodes changes and delivers them in order, subject to the replica's lag and injected faults.
+ *
+ * Suppose that a test delays Job events by 10 s, and lifts the delay after 3 s. The queued events must then arrive at
+ * once, so we store when each happened, and work out its due time on every `flush`. The end of the watch waits in the
+ * same queue. A stalled watch drops everything, even that, so it stays open until it's disconnected or the client gives
+ * up.
+ */
 export class WatchStream {
   readonly resource: ServedResource;
   readonly body: ByteStream;
@@ -45,7 +52,7 @@ export class WatchStream {
   readonly #timers: Timer[] = [];
   #pending: PendingFrame[] = [];
   #flushTimer: Timer | undefined;
-  /** Bookmarks must be newer than this revision. */
+  /** The revision at which the watch started. We only send changes and bookmarks that are newer. */
   #startedAt = 0;
   #stalled = false;
   #cutNextFrame = false;
@@ -72,7 +79,7 @@ export class WatchStream {
     const { codec, replica, selection } = this.#setup;
     const at = this.#openedAt - replica.lagMs;
     for (const object of objects) {
-      // Encoding 100,000 objects before the first byte would look like a dead watch.
+      // Encode lazily, because encoding 100,000 objects before the first byte would make the watch look dead.
       if (selection.matches(object)) this.#send(() => codec.event(this.resource, "ADDED", object), at);
     }
     if (endMark !== undefined && !this.#services.faults.omitsInitialEventsEnd) {
@@ -186,7 +193,7 @@ export class WatchStream {
     this.#send(codec.bookmark(this.resource, store.scale.text(revision), false));
   }
 
-  /** Does nothing after the end of the watch, because the last timer may have ended it. */
+  /** Sets a timer, unless the watch has ended, which the previous timer may just have caused. */
   #after(delayMs: number, run: () => void): void {
     if (this.#closed) return;
     this.#timers.push(this.#services.clock.setTimer(run, delayMs, { unref: true }));
