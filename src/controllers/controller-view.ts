@@ -1,3 +1,8 @@
+// Turns a controller's row (its objects and its process) into the status, reason and finding that users see.
+//
+// Suppose that someone edits a Widget, and its operator doesn't react. The row is `pending` at first, and says when the
+// wait will become a finding. Past the threshold, investigate() looks for the cause, and the worst problem becomes the
+// row's only finding. If the Widgets can't be read, the row is `unknown` instead of looking healthy.
 import { oneLine } from "../library/base/index.ts";
 import { isOfKubernetes } from "../library/kube/index.ts";
 import { writeLoop } from "../checks/index.ts";
@@ -30,7 +35,10 @@ interface ViewContext extends QueryContext {
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
 }
 
-/** Builds the JSON of each row, with its status and worst finding. Omits rows without a profile, a convention, a process and a finding. */
+/**
+ * Builds the JSON for each row, with its status and worst finding. Leaves out rows that we know nothing about: those
+ * with no profile, no status convention, no known process and no problem.
+ */
 export function controllerViews(
   rows: readonly ControllerRow[],
   query: QueryContext,
@@ -53,7 +61,7 @@ export function controllerViews(
   });
 }
 
-/** Whether the field manager of a custom type's status has a name that identifies a program. */
+/** Whether a custom type's status is written by a field manager whose name is specific enough to identify a program. */
 function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean {
   return !isOfKubernetes(type.group) && distinctWords(stats.manager ?? "").length > 0;
 }
@@ -75,8 +83,8 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
   const lastReconcileAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
-  const calm = withEarlyError(statusWithoutFinding(row, examined, lastReconcileAt, context), pending);
-  // The status `unknown` matters more than a finding of severity info.
+  const calm = withEarlyError(chooseStatusWithoutFinding(row, examined, lastReconcileAt, context), pending);
+  // Don't let an info finding hide the fact that the controller can't be checked.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
   return {
@@ -154,7 +162,7 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
   return { objects, waits, loops, problems: problems.filter((problem) => problem !== undefined) };
 }
 
-function statusWithoutFinding(
+function chooseStatusWithoutFinding(
   row: ControllerRow,
   examined: readonly ExaminedType[],
   lastReconcileAt: number,
@@ -165,7 +173,7 @@ function statusWithoutFinding(
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
   const isUnknown = waits.some((wait) => isUndated(wait, context));
   const problem =
-    whyUnread(row, context) ??
+    explainUnread(row, context) ??
     (isUnknown ? "objects are waiting, but their managedFields do not show how long" : undefined);
   if (problem === undefined && process.stoppedAt !== undefined)
     return { status: "pending", why: describeStop(process) };
@@ -175,11 +183,11 @@ function statusWithoutFinding(
   const calm = baseStatus({ problem, isPending, lastReconcileAt, now });
   if (calm.status !== "idle") return calm;
   if (waits.length > 0) return baseStatus({ problem, isPending: true, lastReconcileAt, now });
-  return { ...calm, why: whyIdle(row) ?? calm.why };
+  return { ...calm, why: explainIdle(row) ?? calm.why };
 }
 
-/** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
-function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
+/** Returns a more specific reason for the `idle` status, or undefined if the usual sentence says enough. */
+function explainIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
   if (unread) return `Only its process is checked, not its ${unread.type}: ${unread.message}`;
   const types = byType.map(({ waits }) => waits);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
@@ -195,7 +203,7 @@ function isLeaderUnknown({ process }: ControllerRow): boolean {
   return "isLeaderUnknown" in process && process.isLeaderUnknown;
 }
 
-function whyUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {
+function explainUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {
   const { byType, unreadable = [] } = row;
   return [
     ...byType.map(({ waits }) => coverageOf(waits.type).problem),
@@ -204,7 +212,7 @@ function whyUnread(row: ControllerRow, { coverageOf }: ViewContext): string | un
   ].find(Boolean);
 }
 
-/** Adds the time at which the waits, or the stop of the process, become a finding. */
+/** Adds the time at which a waiting object or a stopped process will become a finding if nothing changes. */
 function withDeadline(
   calm: StatusAndWhy,
   { process }: ControllerRow,

@@ -1,3 +1,7 @@
+// Decides which resource types the report may call checked, so that an all-clear doesn't promise too much.
+//
+// Suppose that a custom resource has no profile, and no observedGeneration in its status. We can list its objects, but
+// we wouldn't notice if its controller ignored an edit. The type is therefore reported as unchecked, with the reason.
 import { oneLine } from "../library/base/index.ts";
 import { isOfKubernetes } from "../library/kube/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../cluster/profiles/index.ts";
@@ -6,8 +10,8 @@ import type { ControllersReport } from "./report.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
 
 /**
- * Whether a stopped controller would be noticed at the next change. That needs a profile, or a status that follows a convention: it has an
- * observed generation (`acknowledges`) or the time of a next run (`hasRuns`). A type without objects has nothing to miss yet.
+ * Whether we would notice a stopped controller at the next change. That takes a profile, or a status with an observed
+ * generation (`acknowledges`) or the time of the next run (`hasRuns`). A type without objects has nothing to miss yet.
  */
 export function followsConvention({ waits: { type, stats, size } }: ControllerObjects): boolean {
   // A built-in profile that only names the controller also says what its objects wait for.
@@ -15,18 +19,21 @@ export function followsConvention({ waits: { type, stats, size } }: ControllerOb
   return hasProfile || size === 0 || stats.acknowledges || stats.hasRuns;
 }
 
-/** Lists the checked types, and why the rest are not. The source does not deliver `others`, and has failed to deliver `unread`. */
+/**
+ * Lists the checked types, and explains why the rest aren't checked. `others` are the types that the source doesn't
+ * provide, and `unread` those that it tried and failed to read.
+ */
 export function checkedTypes(
   byType: readonly ControllerObjects[],
   others: readonly Unchecked[],
   unread: readonly Unread[],
   context: QueryContext,
 ): Pick<ControllersReport, "checked" | "unchecked"> {
-  // The objects of a type can be split among several controllers. Only its default one counts, so that a type is named once.
+  // Several controllers may share a type's objects. Look only at the default one, so that the type is listed once.
   const own = byType.filter(({ controller, waits }) => controller === waits.type.controller);
   const unchecked = sortedByType(
     others,
-    own.flatMap((objects) => whyUnselected(objects, context) ?? whyUnchecked(objects, context) ?? []),
+    own.flatMap((objects) => whyUnselected(objects, context) ?? explainUnchecked(objects, context) ?? []),
   );
   const missing = new Set([
     ...unchecked.map(({ type }) => type),
@@ -39,7 +46,10 @@ export function checkedTypes(
   };
 }
 
-/** Returns why the query's namespaces exclude a type, so that a source with all namespaces gives the same report as one that has read only those. */
+/**
+ * Explains why the query's namespaces exclude a type, if they do. A source that watches all namespaces then gives the
+ * same report as one that read only the requested ones.
+ */
 export function whyUnselected(
   { waits: { type } }: ControllerObjects,
   { namespaces }: QueryContext,
@@ -47,7 +57,7 @@ export function whyUnselected(
   return !type.policy.isRequested ? whyNotInNamespaces(type, namespaces) : undefined;
 }
 
-function whyUnchecked(objects: ControllerObjects, context: QueryContext): Unchecked | undefined {
+function explainUnchecked(objects: ControllerObjects, context: QueryContext): Unchecked | undefined {
   const { type, hasReconciled } = objects.waits;
   if (!followsConvention(objects)) {
     const rest =
@@ -77,7 +87,7 @@ export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelect
   return isOnce && source === FIRST_SEEN && !isRemark && isSelected(object);
 }
 
-/** Returns a sentence on the fields in which the objects of a type show a reaction. */
+/** Returns a sentence that says in which fields a type's objects record their controller's progress. */
 export function conventionOf({ waits: { type, stats, size } }: ControllerObjects): string {
   const { acknowledges, handledSpec, reconciled } = type.profile;
   const profileTests = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);

@@ -1,4 +1,7 @@
-// What stands out about the objects of a controller that has no finding. Users' mistakes look the same, so it raises no alert.
+// Points out oddities about the objects of a controller that has no finding.
+//
+// For example, all of a workflow's pods finished ten minutes ago, but its status hasn't been written since. The
+// controller may have missed the events. A user's mistake can look the same, so we mention it and raise no alert.
 import { controllerOf, type DeepReadonly, isFinishedPod, isOfKubernetes, type Pod } from "../library/kube/index.ts";
 import { endOf } from "../cluster/objects/index.ts";
 import type { Digest } from "../cluster/profiles/index.ts";
@@ -6,16 +9,18 @@ import type { ControllerView, StatusAndWhy } from "./report.ts";
 import { objectText } from "./followed/object-text.ts";
 import type { ControllerObjects, QueryContext } from "./row.ts";
 
-/** A controller notes the end of a pod within seconds. */
+/** A working controller records that a pod finished within seconds, so five minutes of silence stands out. */
 const UNFINISHED_MS = 5 * 60_000;
-/** What has not changed for longer is left over, and not worth a list of pods. */
+/** An object whose status is older than this is probably a leftover, and isn't worth listing pods for. */
 const RECENT_MS = 3 * 3_600_000;
-/** A failure that has lasted this long is too old for a finding, because it may be a run that has ended. */
+/** A failure this old is only an observation, not a finding, because it may simply be a run that ended badly. */
 const OLD_FAILURE_MS = 24 * 3_600_000;
 const MAX_NAMESPACES = 3;
 const SHOWN_OWNERS = 3;
 
-/** Adds `known` and its own observations to a row that is `ok` or `idle`, and makes the first one its `why`. */
+/**
+ * Adds observations to an `ok` or `idle` row, starting with those in `known`. The first one becomes the row's `why`.
+ */
 export function withObservations<S extends StatusAndWhy>(
   calm: S,
   known: readonly string[],
@@ -26,17 +31,17 @@ export function withObservations<S extends StatusAndWhy>(
   const ownerNotes = byType.flatMap(({ waits }) => {
     const { kind } = waits.type;
     const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
-    return unfinishedOwners(kind, objects, context) ?? [];
+    return describeUnfinishedOwners(kind, objects, context) ?? [];
   });
-  // What is known already quotes the objects that fail.
-  const failureNotes = known.length > 0 ? [] : byType.flatMap((objects) => oldFailures(objects, context) ?? []);
+  // The `known` observations already quote the failing objects.
+  const failureNotes = known.length > 0 ? [] : byType.flatMap((objects) => describeOldFailures(objects, context) ?? []);
   const observations = [...known, ...ownerNotes, ...failureNotes];
   const [why] = observations;
   return why === undefined ? calm : { ...calm, why, observations };
 }
 
 /** Mentions the objects that have been failed for days, which would otherwise make their controller look idle. */
-function oldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryContext): string | undefined {
+function describeOldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryContext): string | undefined {
   const { group, kind } = waits.type;
   if (isOfKubernetes(group)) return undefined;
   const failed = [...waits.objects()]
@@ -52,8 +57,11 @@ function oldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryCon
   return `${which} been in a failed state for at least ${days > 1 ? `${days} days` : "a day"}`;
 }
 
-/** Names the objects that are not finished although their pods have ended, if objects of this type do finish. */
-function unfinishedOwners(
+/**
+ * Names the objects that are still unfinished although all their pods have ended. Applies only if some object of this
+ * type has finished, because many types never do.
+ */
+function describeUnfinishedOwners(
   kind: string,
   objects: readonly Digest[],
   { details, now }: QueryContext,

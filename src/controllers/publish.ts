@@ -1,3 +1,7 @@
+// Exports each controller's status and finding as gauges.
+//
+// We keep the previous scrape's views and series until the next scrape. The series tell us which ones to remove, and
+// the views stand in if an evaluation throws, so that a bug in Stalewatch doesn't resolve a firing alert.
 import type { LabelValues, Meter, MetricDefinition } from "../library/base/index.ts";
 import { causeLabel, messageLabel } from "../cluster/findings/index.ts";
 import { CONTROLLER_STATUSES, type ControllerView } from "./report.ts";
@@ -5,7 +9,7 @@ import { controllerStatus, findingInfo, findingSince, oldestWait, waitingObjects
 
 type GaugeSample = readonly [metric: MetricDefinition, labels: LabelValues<string>, value: number];
 
-/** Updates the gauges of the controllers before each scrape. Returns a function that ends this. */
+/** Updates the controller gauges before each scrape. Returns a function that stops the updates. */
 export function publishControllers(meter: Meter, read: () => readonly ControllerView[]): () => void {
   let views: readonly ControllerView[] = [];
   let published: ReadonlyMap<string, GaugeSample> = new Map();
@@ -19,7 +23,7 @@ export function publishControllers(meter: Meter, read: () => readonly Controller
     try {
       views = read();
     } catch (error) {
-      // A finding ends only with evidence, and good health needs evidence too.
+      // Keep the findings, because nothing shows that they ended. Nothing shows that the rest are healthy either.
       views = views.map((view) => (view.finding ? view : { ...view, status: "unknown" }));
       throw error;
     } finally {

@@ -1,3 +1,5 @@
+// The inputs for evaluating one controller. A row is one line of `stalewatch controllers`: it joins the objects that a
+// controller reconciles, possibly of several types, with the process that runs it. controller-view.ts evaluates it.
 import type { Finding, ThresholdRules } from "../cluster/findings/index.ts";
 import type { ControllerLogs, WantedLog } from "../cluster/logs/index.ts";
 import type { Digest, ProfiledType } from "../cluster/profiles/index.ts";
@@ -25,7 +27,7 @@ export interface ControllerObjects {
   row: string;
 }
 
-/** A type whose list fails, with what its objects have shown before that. */
+/** A type that can no longer be listed. `former` is what we learned from its objects while it still could be. */
 export interface UnreadableObjects extends UnreadableType {
   readonly former: FormerRow | undefined;
 }
@@ -44,15 +46,18 @@ export interface ControllerRow {
   /** Its objects by type, the types with a profile first. Empty for a process whose types are not known. */
   readonly byType: readonly ControllerObjects[];
   readonly process: ControllerProcess;
-  /** The types that only a guess has put into this row. */
+  /** The types that were assigned to this row by a guess alone. */
   readonly guessed?: readonly string[];
   /** A type whose status it may write, if the API server serves none of them. */
   readonly lostType?: string;
   /** Its types whose lists fail. */
   readonly unreadable?: readonly UnreadableType[];
-  /** Only its role shows that it is a controller, because its types have no objects. The report has the row only with a finding. */
+  /**
+   * Set if its types have no objects, so that only its RBAC role shows that it's a controller. The report normally
+   * leaves out such a row unless it has a finding.
+   */
   readonly isWithoutObjects?: boolean;
-  /** Its types, if the objects of none of them are read. Then only its process and its log are checked. */
+  /** Its types, if we can't read any of them. Only its process and its log are checked then. */
   readonly unchecked?: readonly Unchecked[];
 }
 

@@ -1,9 +1,13 @@
+// Describes which resource types were checked and why the others weren't, for both the CLI and the status page.
+//
+// If a role can read only 2 of a cluster's 40 custom types, "no problems" alone would mislead. So when more than half
+// of them are forbidden, a caveat comes before the all-clear.
 import { compareText, oneLine, pluralize } from "../library/base/index.ts";
 import { isOfKubernetes } from "../library/kube/index.ts";
 import type { Unchecked } from "../cluster/sources/index.ts";
 import type { ControllersReport, ControllerView } from "./report.ts";
 
-/** The text on which resource types were checked and why others were not, which the command and the status page share. */
+/** The report's coverage, as text that is ready to print. */
 export interface TypeCoverage {
   /** Such as `41 types checked, 3 forbidden, 12 without a convention`. */
   readonly summary: string;
@@ -26,7 +30,7 @@ interface TypeList {
 
 interface ReasonWording {
   readonly words: string;
-  /** Without it, the messages of the types are shown. */
+  /** Shown once for all types with this reason. If it's missing, each type shows its own message. */
   readonly meaning?: string;
 }
 
@@ -49,7 +53,7 @@ const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", Reaso
   skipped: { words: "skipped" },
 };
 
-/** The reasons that an all-clear must not leave out, besides a missing permission. */
+/** Reasons that even the brief all-clear must mention. Missing permissions are mentioned separately. */
 const FAILURES: ReadonlySet<Unchecked["reason"]> = new Set(["unreadable", "too-many-objects", "limit"]);
 
 const SHOWN_PROGRAMS = 5;
@@ -63,13 +67,13 @@ export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTy
     return reason === "forbidden" && !isCustom(type) ? "forbidden-built-in" : reason;
   });
   const wordings = new Map(Object.entries(REASONS));
-  // A later release of the sidecar may have more reasons.
+  // A newer sidecar may send reasons that this version doesn't know.
   const others = [...new Set([...wordings.keys(), ...byReason.keys()])].flatMap((reason) => {
     const types = byReason.get(reason);
     return types ? { types, ...(wordings.get(reason) ?? { words: reason }) } : [];
   });
   const title = `${pluralize(checked.length, "type")} checked`;
-  const lists = others.flatMap(({ types, ...wording }) => listsOf(types, wording));
+  const lists = others.flatMap(({ types, ...wording }) => groupByMessage(types, wording));
   const counts = [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", ");
   const names = controllers.filter(({ uncheckedTypes }) => uncheckedTypes).map(({ name }) => oneLine(name));
   const more = names.length > SHOWN_PROGRAMS ? ` and ${names.length - SHOWN_PROGRAMS} more` : "";
@@ -80,12 +84,12 @@ export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTy
   return {
     summary: names.length > 0 ? `${counts}${programs}` : counts,
     brief: forbidden.length > 0 ? `${result}. To check ${forbidden.length} more, run stalewatch doctor` : result,
-    ...caveatOf(checked, forbidden),
+    ...chooseCaveat(checked, forbidden),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };
 }
 
-function caveatOf(checked: readonly string[], forbidden: readonly Unchecked[]): Pick<TypeCoverage, "caveat"> {
+function chooseCaveat(checked: readonly string[], forbidden: readonly Unchecked[]): Pick<TypeCoverage, "caveat"> {
   const missing = forbidden.length;
   const all = missing + checked.filter(isCustom).length;
   if (missing <= all / 2) return {};
@@ -99,7 +103,7 @@ function isCustom(type: string): boolean {
 }
 
 /** Types that share a message get a list of their own. */
-function listsOf(types: readonly Unchecked[], { words, meaning }: ReasonWording): readonly TypeList[] {
+function groupByMessage(types: readonly Unchecked[], { words, meaning }: ReasonWording): readonly TypeList[] {
   const titleOf = ({ length }: readonly Unchecked[]): string => `${pluralize(length, "type")} ${words}`;
   const lists: TypeList[] = [];
   const single: Unchecked[] = [];

@@ -1,3 +1,8 @@
+// Finds an operator's faults in the Events of the workloads that it created.
+//
+// Suppose that an operator creates a StatefulSet, and its own pod webhook is down. The operator's requests all succeed:
+// it's the StatefulSet controller that gets refused, and says so in a Warning Event. We count that Event while it keeps
+// repeating, until the StatefulSet's status changes or the next retry is overdue.
 import { keyOf } from "../../library/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../cluster/logs/index.ts";
 import { firstMs, lastMs } from "../../cluster/objects/index.ts";
@@ -14,10 +19,13 @@ export interface RefusalOfChild {
   readonly since: number;
 }
 
-/** Kubernetes' controllers retry with a backoff, which an Event shows as a span of at least this length. */
+/** An Event must have repeated for this long to count. Kubernetes retries with a backoff, so a lasting fault does. */
 const MIN_SPAN_MS = 60_000;
 
-/** Finds the repeated Warning Events on the workloads that `object` owns which blame the webhook or ServiceAccount of its controller. */
+/**
+ * Finds repeated Warning Events on the workloads that `object` owns, and keeps those that blame the webhook or the
+ * ServiceAccount of `object`'s controller.
+ */
 export function refusalsOfChildren(
   object: Digest,
   process: ControllerProcess,
@@ -51,7 +59,7 @@ function blames(refusal: ApiRefusal, workload: AppsWorkload): boolean {
   if (refusal.cause !== "webhook-failed") return false;
   const [namespace, service = ""] = refusal.service?.split("/") ?? [];
   if (namespace !== workload.object.metadata.namespace) return false;
-  // Several operators may share a namespace.
+  // Several operators may share a namespace, so the Service's name must also resemble the workload's.
   const own = distinctWords(workload.object.metadata.name);
   const named = distinctWords(service).filter(
     (word) => !["webhook", "webhooks", "service", "admission"].includes(word),

@@ -1,4 +1,8 @@
-// Raises a finding for a program that marks every new object as failed. A user's mistakes look the same, so its log must confirm it.
+// Raises a finding for a controller that marks every new object as failed.
+//
+// Suppose that an operator loses a permission, and sets each new Backup to Failed. Nothing waits, so the controller
+// looks responsive. Users' mistakes cause failures too, so we also require an earlier success, and a log that blames a
+// missing permission for those very objects.
 import { keyOf } from "../../library/kube/index.ts";
 import type { Digest } from "../../cluster/profiles/index.ts";
 import type { ControllerObjects } from "../row.ts";
@@ -10,13 +14,13 @@ import { MIN_OBJECTS } from "./shared-failure.ts";
 export function withFailingObjects(all: readonly CauseEvidence[], { byType }: ProgramFacts): readonly CauseEvidence[] {
   return all.map((evidence) => {
     const { about, alone, line, report } = evidence;
-    // A webhook also fails for a moment in a healthy cluster.
+    // Only a missing permission counts, because webhooks fail briefly even in a healthy cluster.
     if (alone || !line || report?.refusal.cause !== "forbidden" || typeof about === "string") return evidence;
-    return { ...evidence, alone: byType.map((objects) => findingAbout(objects, about)).find(Boolean) };
+    return { ...evidence, alone: byType.map((objects) => checkNewestObjects(objects, about)).find(Boolean) };
   });
 }
 
-function findingAbout({ waits }: ControllerObjects, named: readonly string[]): StandaloneFinding | undefined {
+function checkNewestObjects({ waits }: ControllerObjects, named: readonly string[]): StandaloneFinding | undefined {
   const newestFirst = [...waits.objects()]
     .filter(({ isReconciled, state }) => isReconciled && (state === "active" || state === "failing"))
     .toSorted((a, b) => createdAt(b) - createdAt(a));

@@ -1,5 +1,10 @@
-// Decides whether the next steps for a missing RBAC permission may include a command that grants it. The report of it may be forged: a
-// tenant can write Events, and often the text that a condition or a log repeats.
+// Decides whether the next steps for a missing RBAC permission may include a command that grants it.
+//
+// The evidence may be forged, because a tenant can write Events, and often controls text that a condition or a log
+// repeats. If we trusted an Event that says "cannot list secrets", the person on call might paste a command that hands
+// out every Secret. So we offer a command only if the account is really the controller's, the permission is an ordinary
+// one (see permissions.ts), and the report is trustworthy for that scope. If only the account is certain, we show the
+// rule with a warning. Otherwise we advise against granting anything.
 import { changes, type NextStep } from "../../cluster/findings/index.ts";
 import type { RbacDenial } from "../../cluster/profiles/index.ts";
 import type { ControllerProcess } from "../process/processes.ts";
@@ -14,25 +19,25 @@ export interface GrantAdvice {
   readonly steps: readonly NextStep[];
 }
 
-/** Returns the steps for one missing permission. Of its reports, the first that justifies the most decides. */
+/** Returns the steps for one missing permission, based on the first report that justifies the most specific advice. */
 export function adviseGrant(
   reports: readonly [RefusalReport<RbacDenial>, ...RefusalReport<RbacDenial>[]],
   process: ControllerProcess,
 ): GrantAdvice {
-  const all = reports.map((report) => adviceFor(report, process)) as [GrantAdvice, ...GrantAdvice[]];
+  const all = reports.map((report) => adviseOnReport(report, process)) as [GrantAdvice, ...GrantAdvice[]];
   return all.find(({ gives }) => gives === "command") ?? all.find(({ gives }) => gives === "rule") ?? all[0];
 }
 
-function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess): GrantAdvice {
+function adviseOnReport(report: RefusalReport<RbacDenial>, process: ControllerProcess): GrantAdvice {
   const { refusal, source } = report;
-  // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
-  const caveat = source === "roles" ? undefined : accountCaveat(report, process);
+  // Don't ask for proof of the account if the report comes from RBAC: the proof would be the very rule that was lost.
+  const caveat = source === "roles" ? undefined : checkAccount(report, process);
   if (caveat !== undefined)
     return { report, gives: "nothing", steps: [{ text: `Don't grant anything yet: ${caveat}.` }] };
   const { group, resource, namespace } = refusal;
   const verbs = source === "roles" ? WRITE_VERBS : neededVerbs(refusal);
   const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
-  const objection = dangerOf(refusal) ?? scopeCaveat(report);
+  const objection = dangerOf(refusal) ?? checkScope(report);
   if (objection !== undefined) {
     const text = `Restore this rule only if the operator's own manifests include it: ${rule}. Be careful: ${objection}.`;
     return { report, gives: "rule", steps: [{ text }] };
@@ -48,7 +53,7 @@ function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess
 
 const HOW_TO_PROVE = "set workload to NAMESPACE/NAME in a profile";
 
-function accountCaveat(report: RefusalReport<RbacDenial>, { workload, proof }: ControllerProcess): string | undefined {
+function checkAccount(report: RefusalReport<RbacDenial>, { workload, proof }: ControllerProcess): string | undefined {
   const { refusal, source } = report;
   const { account, namespace } = refusal;
   if (account !== accountOf(workload))
@@ -63,7 +68,7 @@ function accountCaveat(report: RefusalReport<RbacDenial>, { workload, proof }: C
     : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If it is the right account, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
 }
 
-function scopeCaveat({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {
+function checkScope({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {
   if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"
@@ -72,11 +77,14 @@ function scopeCaveat({ refusal, source, namespace, isOfClient }: RefusalReport<R
 }
 
 const CACHE_VERBS: readonly string[] = ["list", "watch"];
-/** Both are advised, because roles do not show which one a program uses. */
+/** We advise both, because the roles don't show which of them the program uses. */
 const WRITE_VERBS: readonly string[] = ["update", "patch"];
 const ELECTION_VERBS: readonly string[] = ["get", "create", "update"];
 
-/** Returns all verbs that an informer or an election needs, because a refusal names only the first request that has failed. */
+/**
+ * Returns every verb that an informer or a leader election needs. A refusal names only the first request that failed,
+ * so granting just that verb would lead to the next refusal.
+ */
 function neededVerbs(refusal: RbacDenial): readonly string[] {
   if (isOfCache(refusal)) return CACHE_VERBS;
   return isOfElection(refusal) ? ELECTION_VERBS : [refusal.verb];

@@ -1,4 +1,8 @@
 // Turns an error in a controller's log into the text and next steps of a finding. Refusals are described in refusal-text.ts.
+//
+// An error has an activity (what the controller was doing) and sometimes an obstacle (what stopped it). A failed watch
+// with the `untrusted` obstacle becomes "it cannot list or watch its objects, because it does not trust the API
+// server's certificate".
 import type { ClientError } from "../../cluster/logs/index.ts";
 import { restartStep, type AppsWorkload } from "../process/workloads.ts";
 import type { CauseText } from "./cause-text.ts";
@@ -54,7 +58,9 @@ const UNKNOWN: ObstacleAdvice = {
   step: "If the API server does not respond, check the network policies in the controller's namespace.",
 };
 
-/** `steps` are to read the log and to restart. The restart is kept only for a rejected token, because a new pod gets a new one. */
+/**
+ * `steps` are reading the log, then restarting. Only a rejected token keeps the restart: a new pod gets a new token.
+ */
 function describeRequest(obstacle: ClientError["obstacle"], steps: CauseText["next"]): CauseText {
   if (obstacle === "unauthorized")
     return { cause: "unauthorized", text: "the API server does not accept its token", next: steps };
@@ -98,7 +104,7 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
   const when = trust === "final" ? "After the fix" : "If it does not recover after the fix";
-  // The kubelet restarts a program that has ended.
+  // If the program has exited, the kubelet already restarts it.
   const restart = pods.failure ? [] : [restartStep(workload, when)];
   const next = [read(`Find out why its requests fail. ${step}`), ...restart];
   if (activity === "request") return describeRequest(obstacle, next);

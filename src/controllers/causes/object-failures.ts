@@ -1,4 +1,8 @@
-// Reads what a program says about an object that it cannot reconcile. Some programs say it only in a Warning Event.
+// Finds what a controller says about an object that it can't reconcile.
+//
+// Some operators leave the status untouched when a reconcile fails, and only emit a Warning Event. The object then
+// looks ignored. An Event counts as the explanation if this controller may have written it, and it was last seen after
+// the wait began.
 import { oneLine } from "../../library/base/index.ts";
 import { type DeepReadonly, type Event, keyOf } from "../../library/kube/index.ts";
 import { firstMs, lastMs } from "../../cluster/objects/index.ts";
@@ -58,7 +62,7 @@ export function eventsOfProgram(
   const managers = new Set(waits.map(({ object }) => object.statusWrite?.managers ?? ""));
   const names = [workload.object.metadata.name, type.kind, type.group, ...managers].join(" ").toLowerCase();
   return details.events(type).items.filter((event) => {
-    // The API server accepts an Event about an object of another namespace.
+    // Anyone can create an Event in their own namespace about an object in another, so ignore those.
     const namespace = event.involvedObject?.namespace;
     if (namespace && event.metadata.namespace !== namespace) return false;
     const words = distinctWords(event.reportingComponent || event.source?.component || "");

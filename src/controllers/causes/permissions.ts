@@ -1,4 +1,7 @@
-// Lists the RBAC permissions that are too dangerous for Stalewatch to print a command that grants them.
+// Decides which RBAC permissions are too dangerous for Stalewatch to print a command that grants them.
+//
+// The permission comes from an error message that a tenant may have forged (see grant.ts). We also have to allow for
+// how kubectl resolves names: a short or partial name may look harmless here, and still resolve to a sensitive type.
 import type { RbacDenial } from "../../cluster/profiles/index.ts";
 
 const READS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
@@ -19,7 +22,10 @@ const CORE_TYPES: ReadonlySet<string> = new Set([
   "serviceaccounts",
   "services",
 ]);
-/** Safe only to read, because they hold a tenant's limits. A Role for `namespaces` covers its own one, with the pod security labels. */
+/**
+ * Safe to read but not to write, because they hold a tenant's restrictions. Even a Role for `namespaces` lets its
+ * holder edit their own namespace, including its pod security labels.
+ */
 const CORE_TYPES_TO_READ: ReadonlySet<string> = new Set([
   "limitranges",
   "namespaces",
@@ -49,16 +55,16 @@ export function dangerOf({ verb, resource, group }: RbacDenial): string | undefi
   if (!RESOURCE.test(resource) || !GROUP.test(group)) return "this is not the name of exactly one resource type";
   const [plural = "", subresource] = resource.split("/");
   if (/^secrets?$/.test(plural)) return "Secrets hold credentials";
-  // kubectl completes the start of a group.
+  // kubectl expands a prefix to the full group name, so `rbac` is as dangerous as `rbac.authorization.k8s.io`.
   const isOfAccess = group !== "" && ACCESS_GROUPS.some((other) => other.startsWith(group));
   if (isOfAccess || ACCESS_TYPE.test(plural) || !(READS.has(verb) || WRITES.has(verb)))
     return "this permission can be used to escalate privileges";
   if (subresource !== undefined && !PLAIN_SUBRESOURCES.has(subresource))
     return "a subresource such as exec, token or proxy can run commands or return credentials";
-  return group === "" ? dangerInCore(verb, plural) : undefined;
+  return group === "" ? checkCoreType(verb, plural) : undefined;
 }
 
-function dangerInCore(verb: string, plural: string): string | undefined {
+function checkCoreType(verb: string, plural: string): string | undefined {
   if (CORE_TYPES.has(plural)) return undefined;
   if (!CORE_TYPES_TO_READ.has(plural)) return "kubectl may resolve this name to a different type";
   return READS.has(verb) ? undefined : "this permission can remove the restrictions on a namespace or a node";

@@ -1,4 +1,8 @@
-// Reads the usual metrics of client-go and controller-runtime from Prometheus.
+// Reads the standard client-go and controller-runtime metrics from Prometheus, to explain a controller that doesn't use
+// our library. For example, they show whether a worker is stuck, or whether the queue has grown in the last ten
+// minutes.
+//
+// We query all pods at once, and metricsOfWorkload() then picks out those of one controller.
 import type { PromSeries } from "../../lag/targets/index.ts";
 import { isPodOf } from "../process/elections.ts";
 import type { AppsWorkload } from "../process/workloads.ts";
@@ -15,7 +19,10 @@ const QUERIES: Readonly<Record<ProgramMetricKey, readonly [metric: string, templ
   requests: ["rest_client_requests_total", `sum by (namespace, pod, code) (INCREASE)`],
 };
 
-/** A series for a status code appears with its first request, and `increase` would miss those up to the first scrape. */
+/**
+ * Like `increase`, but counts a new series in full. The series for a status code appears only with its first request,
+ * so `increase` alone would miss everything before its first scrape.
+ */
 const INCREASE = `(SERIES unless last_over_time(SERIES[1h] offset ${WINDOW_MINUTES}m)) or increase(SERIES[${WINDOW_MINUTES}m])`;
 
 export interface MetricSample {

@@ -1,4 +1,5 @@
-// Writes the text and next steps of a finding for a missing permission, a failing webhook, or a type that the API server does not serve.
+// Writes a finding's text and next steps for a missing permission, a failing webhook, or a type that the API server
+// doesn't serve. grant.ts decides whether the steps may include a command that grants the permission.
 import { identifier, type NextStep, shell } from "../../cluster/findings/index.ts";
 import type {
   AdmissionDenial,
@@ -26,7 +27,7 @@ export function explainReports(
   }
   const explanation = describeOther(refusal);
   const said = { ...explanation, text: `${SOURCES[source]} says that ${explanation.text}` };
-  // For a child workload, the refused client is a controller of Kubernetes, so restarting this program does not help.
+  // For a child workload, it was a built-in controller that got refused, so restarting this program wouldn't help.
   return source === "child" ? said : withRestart(said, process);
 }
 

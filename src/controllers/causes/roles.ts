@@ -1,4 +1,7 @@
-// Finds evidence that a controller can no longer write a status: RBAC has lost the rule, or the CRD has lost the status subresource.
+// Finds evidence that a controller can no longer write a status, without needing its log.
+//
+// Suppose that an upgrade drops `widgets/status` from the operator's role, or the status subresource from the CRD. The
+// objects show that the controller used to write their status, and the role or the CRD shows that it no longer can.
 import { shell } from "../../cluster/findings/index.ts";
 import { linkKey, pluralOf } from "../../cluster/sources/index.ts";
 import { lostStatusRight } from "../process/lost-permission.ts";
@@ -12,8 +15,8 @@ export function evidenceInRoles(
 ): readonly CauseEvidence[] {
   return byType.flatMap((objects) => {
     const refusal = lostStatusRight(process, objects, context.links);
-    if (!refusal) return lostSubresource(objects, context);
-    // A role does not show when it lost a rule, but the last write that it allowed was before that.
+    if (!refusal) return findLostSubresource(objects, context);
+    // A role doesn't record when it lost a rule, but that must have been after the last successful status write.
     const since = Math.max(objects.waits.lastStatusAt, waits[0]?.sinceMs ?? 0);
     const message = `It cannot write the status of its ${objects.waits.type.kind} objects`;
     return {
@@ -27,7 +30,7 @@ export function evidenceInRoles(
   });
 }
 
-function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryContext): readonly CauseEvidence[] {
+function findLostSubresource({ waits }: ControllerObjects, { links, now }: QueryContext): readonly CauseEvidence[] {
   if (!links.types[linkKey(waits.type)]?.lacksSubresource) return [];
   const latest = [...waits.objects()].find(({ statusWrite }) => statusWrite?.at === waits.lastStatusAt);
   if (!latest?.statusWrite?.isToStatus) return [];

@@ -27,10 +27,16 @@ type PageWaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
 const SHOWN_TYPES = 3;
-/** More controllers that are ok would push the other sections off the screen. While there is a problem, all are folded. */
+/**
+ * The most `ok` controllers to show unfolded, because more would push the other sections off the screen. While there is
+ * a problem, they are all folded.
+ */
 const SHOWN_OK = 8;
 
-/** The section "Controllers" of the status page: a headline for each problem, a counter, and a table that folds the healthy ones. */
+/**
+ * The status page's Controllers section: a headline for each problem, a counter, and a table in which the healthy
+ * controllers are folded away.
+ */
 export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
@@ -64,7 +70,7 @@ function isBroken({ hasProblem, finding }: PageController): boolean {
   return hasProblem && finding?.check === "no-answer" && (finding.causedBy?.kind ?? "Lease") === "Lease";
 }
 
-function toneOf({ status, hasProblem }: PageController): Tone {
+function chooseTone({ status, hasProblem }: PageController): Tone {
   if (status === "ok") return status;
   if (hasProblem && status === "critical") return status;
   return hasProblem || status === "unknown" ? "warning" : "calm";
@@ -81,7 +87,7 @@ function problemSummary(controller: PageController): Summary {
   const { name, why, finding, resources, waiting } = controller;
   const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
-    tone: toneOf(controller),
+    tone: chooseTone(controller),
     headline: controllerHeadline(controller),
     why,
     quote: excerptOf(controller.log),
@@ -92,12 +98,12 @@ function problemSummary(controller: PageController): Summary {
   };
 }
 
-/** An excerpt of one line is quoted in a sentence. */
+/** Returns the log excerpt as a block. A single line doesn't need one, because it's already quoted in a sentence. */
 function excerptOf(log: PageController["log"]): Content {
   return log?.excerpt !== undefined && log.excerpt.length > 1 && logLines(log.excerpt);
 }
 
-/** A program may have a hundred types. */
+/** Shortens the list, because one program may reconcile a hundred types. */
 function typesOf(resources: readonly string[]): string {
   const more = resources.length - SHOWN_TYPES;
   return more > 1 ? `${resources.slice(0, SHOWN_TYPES).join(", ")} and ${more} more` : resources.join(", ");
@@ -133,7 +139,7 @@ function renderControllers(page: ControllersPage, shown?: Summary): Content {
   );
 }
 
-/** A filter shows the matching types, so that the user learns why one has no row. */
+/** Renders the checked and unchecked types. A search unfolds those that match, to show why a type has no row. */
 function renderCoverage(page: ControllersPage): Content {
   const { summary, lists } = page.state.controllers.coverage;
   const shown = lists.flatMap(({ title, meaning, entries }) => {
@@ -150,7 +156,7 @@ function controllerTable(page: ControllersPage, controllers: readonly PageContro
   const rows = controllers.map((controller) => {
     const { name, status, why, resources, waiting, waitingObjects, usuallySeconds: usual, finding } = controller;
     const [oldest] = waitingObjects;
-    return html`<tr><td><b>${name}</b> ${badge(toneOf(controller), finding?.silencedUntil ? "silenced" : status)}<span class="under">${typesOf(resources)}</span></td>
+    return html`<tr><td><b>${name}</b> ${badge(chooseTone(controller), finding?.silencedUntil ? "silenced" : status)}<span class="under">${typesOf(resources)}</span></td>
       <td class="num" data-label="Waiting">${status === "unknown" && waiting === 0 ? UNKNOWN : waiting}</td>
       <td class="num ${!oldest && "nil"}" data-label="Oldest">${oldest && age(oldest.since, page.now)}</td>
       <td class="num" data-label="Usual response">${usual === null ? UNKNOWN : spacedDuration(usual)}</td></tr>
@@ -170,7 +176,10 @@ const REASONS: Readonly<Record<PageWaitingObject["reason"], string>> = {
   StatusOutdated: "its status has been outdated",
 };
 
-/** The link of an alert leads to the list of controllers, so problems are not folded there. */
+/**
+ * Renders a controller's objects, next steps and evidence. Alerts link to the list of controllers, so a problem's
+ * details start out unfolded there.
+ */
 function details({ now, view }: ControllersPage, controller: PageController): Content {
   const { name, waiting, waitingObjects, loops, finding, evidence, hasProblem, log, noLog } = controller;
   const items = [

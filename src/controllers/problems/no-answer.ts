@@ -1,3 +1,9 @@
+// Builds the `no-answer` problem for a controller that leaves objects waiting. rateWaits() decides the severity and the
+// cause, and this file writes the message.
+//
+// The message follows the pattern of the waits. A controller that handles newer objects but skips one has a different
+// fault from one that is merely slow, or one that does nothing at all. If the objects depend on another controller that
+// has stopped, we name that one as the cause, unless this controller has stopped too.
 import { omitUndefined, oneLine } from "../../library/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { causeOfController, rfc3339 } from "../../cluster/findings/index.ts";
@@ -9,7 +15,7 @@ import { type ControllerProblem, silencedUntil, timeText } from "./problem.ts";
 import { type WaitsOfType, rateWaits } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
-/** Returns the problem of a controller that leaves objects of one type waiting past their threshold, with a message on the oldest. */
+/** Returns a problem if objects of one type have waited past their threshold. Its message describes the oldest. */
 export function noAnswerProblem(given: WaitsOfType, context: QueryContext): ControllerProblem | undefined {
   const { objects, row, assessment, dependency } = given;
   const { type } = objects.waits;
@@ -37,7 +43,7 @@ export function noAnswerProblem(given: WaitsOfType, context: QueryContext): Cont
   };
 }
 
-/** Only a next step quotes the text of the condition, because a message becomes the label of a metric. */
+/** Names the failing condition without quoting its text, because the message ends up in a metric label. */
 function reportRemark({ report }: Wait): string {
   return report ? `, and ${objectText(report.type.kind, report.object)} reports ${report.error.condition}` : "";
 }

@@ -14,7 +14,10 @@ export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | un
   return refusal?.cause === "webhook-failed" ? refusal : undefined;
 }
 
-/** Reports a conversion webhook that fails Stalewatch's lists, and so the controller's too. Other errors may concern only Stalewatch. */
+/**
+ * Reports a broken conversion webhook. If it makes our lists fail, it makes the controller's lists fail too. Other list
+ * errors, such as a missing permission, may affect only Stalewatch, so they aren't the controller's problem.
+ */
 export function conversionProblem(
   unreadable: UnreadableType,
   { process }: ControllerRow,

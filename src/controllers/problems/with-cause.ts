@@ -1,4 +1,7 @@
-// Picks the best evidence for a controller's problem, and adds its text to the message. Its steps replace those of the problem.
+// Picks the evidence that best explains a controller's problem, and adds it to the message.
+//
+// Suppose that Widgets have been waiting since 09:00, and the operator's log shows a missing permission. The message
+// then gains that cause, and the steps for restoring the permission replace the generic ones.
 import { omitUndefined, oneLine } from "../../library/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import type { QuotedLogLine } from "../../cluster/findings/index.ts";
@@ -57,7 +60,7 @@ export function causeMessages(
   };
 }
 
-/** Without a cause, the first step reads the log. */
+/** With no known cause, the best advice is to read the log. A running controller keeps any steps it already has. */
 function withLogStep(
   problem: ControllerProblem,
   { process: { workload, stoppedAt }, pods }: ProgramFacts,

@@ -1,3 +1,7 @@
+// Explains a silent controller by the state of its Lease and its workload.
+//
+// If objects are waiting and the Deployment has no ready pod, that's the cause, and the next steps lead to the pods. If
+// the Lease is still being renewed, the process is alive, and we use whatever its own metrics show.
 import { compareText, oneLine, pluralize } from "../../library/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../../library/kube/index.ts";
 import { type NextStep, rfc3339, shell } from "../../cluster/findings/index.ts";
@@ -16,7 +20,7 @@ export interface ProcessDiagnosis {
 /** Returns the cause and next steps that follow from the Lease and the workload. `inside` is what the process's own metrics show. */
 export function diagnose(process: ControllerProcess, inside: ProcessDiagnosis | undefined): ProcessDiagnosis {
   const { state, lease, workload } = process;
-  const steps = workload && workload.object.replicas !== 0 ? workloadSteps(workload) : [];
+  const steps = workload && workload.object.replicas !== 0 ? suggestWorkloadSteps(workload) : [];
   if (state === "uninstalled") return { cause: "not-installed", remark: ": it was uninstalled", next: [] };
   if (state === "scaled-to-zero" && workload)
     return {
@@ -80,7 +84,7 @@ export function objectsOf({ lease, workload }: ControllerProcess): readonly Deep
   return [lease ?? [], workload?.object ?? []].flat();
 }
 
-function workloadSteps(workload: AppsWorkload): readonly NextStep[] {
+function suggestWorkloadSteps(workload: AppsWorkload): readonly NextStep[] {
   const { metadata, downSince } = workload.object;
   const { namespace = "", name } = metadata;
   const type = kubectlKind(workload);
