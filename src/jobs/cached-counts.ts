@@ -1,3 +1,7 @@
+// Keeps the Job counts up to date from informer events, so that a report doesn't have to visit every Job.
+//
+// With 50,000 Jobs and three findings, we classify only the Jobs that those findings name, and take the rest from the
+// tallies. A Job's UID is forgotten when the Job succeeds or is deleted.
 import type { Informer, InformerEvent, InformerHandler } from "../library/cache/index.ts";
 import { type Job, type Resource, resources } from "../library/kube/index.ts";
 import { countJobs, type Finding, type JobCounts, jobsNamedBy, jobResult } from "../cluster/findings/index.ts";
@@ -8,7 +12,7 @@ interface JobCaches {
   readonly haveDelivered: boolean;
 }
 
-/** Counts running and failed Jobs from informer events, so that a report need only visit the Jobs that have findings. */
+/** Counts the running and failed Jobs. All other cached Jobs have succeeded. */
 export class CachedCounts {
   readonly #caches: JobCaches;
   /** UIDs. Most Jobs have succeeded, and an entry for each would only cost memory. */
@@ -20,7 +24,10 @@ export class CachedCounts {
     caches.follow(resources.jobs, (event) => this.#onEvent(event));
   }
 
-  /** Returns what `countJobs` would for all Jobs, provided that none is unread. Undefined while an informer delivers a list. */
+  /**
+   * Returns the same as `countJobs` over all Jobs, provided that none is unread. Returns undefined while an informer is
+   * still delivering a list, because the tallies are behind the cache until it's done.
+   */
   count(findings: readonly Finding[]): JobCounts | undefined {
     const caches = this.#caches.of(resources.jobs);
     if (!this.#caches.haveDelivered || caches.some((cache) => cache.isDelivering())) return undefined;

@@ -1,3 +1,7 @@
+// Builds the Jobs report from an evaluation's findings.
+//
+// Having no finding isn't enough to call a Job healthy. If its pods couldn't be listed, for example, the Job counts as
+// unread, and the report says what is missing.
 import { oneLine } from "../library/base/index.ts";
 import { type DeepReadonly, type Job, resources } from "../library/kube/index.ts";
 import { blamesController, type Finding } from "../cluster/findings/index.ts";
@@ -10,10 +14,10 @@ import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
 import { countObjects, select } from "./selection.ts";
 
-/** A mistake in a template repeats in each of its Jobs. */
+/** Limits the warnings about invalid annotations, because one mistake in a template repeats in each of its Jobs. */
 const MAX_WARNINGS = 5;
 
-/** Builds the report about stuck and failed Jobs from the findings of an evaluation, and adds what could not be read. */
+/** Serves the Jobs report and the status page's Jobs state for one source. */
 export class Jobs {
   readonly #source: ObjectSource;
   readonly #evaluation: JobsEvaluation;
@@ -39,8 +43,8 @@ export class Jobs {
   }
 
   /**
-   * Returns the report for the objects that `query` selects. `findings` include pending ones, and the causes that other features know. With
-   * `cached`, the counts need no visit to each Job. Throws `BAD_SELECTOR`.
+   * Returns the report for the objects that `query` selects. `findings` must include the pending ones, already linked
+   * to their root causes. With `cached`, counting doesn't have to visit every Job. Throws `BAD_SELECTOR`.
    */
   report(query: JobsQuery, findings: readonly Finding[], cached?: CachedCounts): JobsReport {
     const source = this.#source;
@@ -93,7 +97,10 @@ export class Jobs {
     return unread;
   }
 
-  /** Reports owner types whose kind has the wrong case. Their list succeeds by its plural, but Jobs name their owner by its kind. */
+  /**
+   * Reports owner types whose kind is miscapitalized, such as `backup` for `Backup`. Listing them works, because that
+   * uses the plural, but no Job's owner reference would ever match.
+   */
   #misspelledOwners(): readonly Unread[] {
     const { ownerRules } = this.#source;
     const owners = ownerRules.length > 0 ? ownerTypesOf(this.#source.list(resources.jobs)) : [];

@@ -1,3 +1,8 @@
+// Groups findings into the rows of the status page, which calls them problems.
+//
+// If 30 CronJobs can't pull the same image, they share one row. Otherwise each workload gets its own, and a symptom
+// joins the row of its root cause. The page must agree with the alerts, so a workload whose alert is still firing keeps
+// a row even while a replacement Job runs and there is no finding.
 import { getOrCreate } from "../library/base/index.ts";
 import { checks, isAboutRun } from "../checks/index.ts";
 import {
@@ -23,13 +28,10 @@ import type { WorkloadAlert } from "./alerts/workload-alert.ts";
 const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
 const MAX_MEMBERS = 50;
 
-/**
- * Groups findings into the rows (problems) of the status page: one for each workload, or for each cause that several share. Every alert has
- * a row. Expects the worst first, then the oldest.
- */
+/** Returns the page's rows, up to `MAX_PROBLEMS` per list. `listed` must be sorted worst first, then oldest first. */
 export function pageFindings(listed: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
   const byWorkload = Map.groupBy(alerts, ({ workload }) => workload);
-  const findings = withoutLoneCauses([...listed, ...standInsFor(byWorkload, listed)]);
+  const findings = withoutLoneCauses([...listed, ...createStandIns(byWorkload, listed)]);
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
     findings.filter(({ object }) => names.has(object.name)).map((one) => [objectKey(one.object), one]),
@@ -42,10 +44,10 @@ export function pageFindings(listed: readonly Finding[], alerts: readonly Worklo
     Map.groupBy(findings, (finding) => groupKey(rootOf(finding))).values(),
     (members): ProblemGroup => {
       const worst = rootOf(members[0] as Finding);
-      const siblings = listFor(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
+      const siblings = pickList(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
       const own = siblings.filter(({ cause }) => cause === alertedCause(worst));
       const root = describeLikeAlert(worst, members, own);
-      // A missing leader has a rule of its own.
+      // A missing leader has its own alert rule, so it isn't among the workload alerts.
       const hasAlert =
         root.reason === "LeaseNotRenewed" ? raisesAlert(root) : own.length > 0 && root.state !== "queued";
       return { id: rowId(root), members, root, raisesAlert: hasAlert };
@@ -57,7 +59,7 @@ export function pageFindings(listed: readonly Finding[], alerts: readonly Worklo
   const problems: PageProblem[] = [];
   for (const group of groups) {
     const { root } = group;
-    const list = listFor(root);
+    const list = pickList(root);
     totals[list] += 1;
     if (list === "stuck" && root.severity === "critical") totals.critical += 1;
     if (room[list]-- > 0) problems.push(buildProblem(group));
@@ -90,12 +92,15 @@ function withoutLoneCauses(findings: readonly Finding[]): readonly Finding[] {
   });
 }
 
-/** Returns a finding for each workload whose alert goes on although nothing is listed, because a new Job has replaced the troubled one. */
-function standInsFor(
+/**
+ * Returns a stand-in finding for each workload that is still alerting but has no finding to show, because a new Job has
+ * replaced the one that was in trouble.
+ */
+function createStandIns(
   alerts: ReadonlyMap<string, readonly WorkloadAlert[]>,
   listed: readonly Finding[],
 ): readonly Finding[] {
-  const shown = new Set(listed.filter((one) => listFor(one) !== "muted" && one.state !== "queued").map(workloadKeyOf));
+  const shown = new Set(listed.filter((one) => pickList(one) !== "muted" && one.state !== "queued").map(workloadKeyOf));
   return [...alerts].flatMap(([key, [alert]]) => {
     if (!alert || shown.has(key)) return [];
     return alert.finding ? { ...alert.finding, state: "stuck" } : retryFinding(alert);
@@ -129,7 +134,10 @@ function retryFinding({ workload, check, message, sinceMs, retriedBy = "" }: Wor
   };
 }
 
-/** Of a workload's runs, shows the one that its alert describes, dated from the start of the trouble instead of from its latest Job. */
+/**
+ * Picks the same run that the workload's alert describes, and dates it from when the trouble began instead of from the
+ * latest Job.
+ */
 function describeLikeAlert(worst: Finding, members: readonly Finding[], alerts: readonly WorkloadAlert[]): Finding {
   const alert = alerts.findLast(({ finding, coveredBy }) => coveredBy === "" && (!finding || isAboutRun(finding)));
   if (!alert || !isAboutRun(worst) || worst.severity === "critical" || worst.cause !== undefined) return worst;
@@ -153,7 +161,7 @@ function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {
 
 function buildProblem(group: ProblemGroup): PageProblem {
   const { id, root, members: all } = group;
-  // Ages would change the state all the time, and UIDs cannot be compressed.
+  // Leave out the age, which would change the state on every update, and the UIDs, which don't compress.
   const { ageSeconds: _, cause, ...others } = root;
   // The page names only a cause that several findings share.
   const finding = all.length > 1 && cause !== undefined ? { ...others, cause } : others;
@@ -168,7 +176,7 @@ function buildProblem(group: ProblemGroup): PageProblem {
   });
   return {
     id,
-    list: listFor(root),
+    list: pickList(root),
     finding: { ...finding, object: objectName(root) },
     size: all.length,
     raisesAlert: group.raisesAlert,
@@ -176,13 +184,13 @@ function buildProblem(group: ProblemGroup): PageProblem {
   };
 }
 
-function listFor({ state, severity, silencedUntil, laterSuccess }: Finding): ProblemList {
+function pickList({ state, severity, silencedUntil, laterSuccess }: Finding): ProblemList {
   if (state === "queued") return state;
   if (severity === "info" || silencedUntil !== undefined || laterSuccess !== undefined) return "muted";
   return state === "failed" ? state : "stuck";
 }
 
-/** Caches the group of each finding. Most findings are the same objects in the next update. */
+/** Caches each finding's group, because most findings survive an update unchanged. An entry ends with its finding. */
 const keys: WeakMap<Finding, string> = new WeakMap();
 
 function groupKey(finding: Finding): string {
@@ -193,9 +201,9 @@ function rowId(root: Finding): string {
   return nameRow(root, `${workloadKeyOf(root)}/${root.check}`);
 }
 
-/** What isn't urgent has a row of its own, in another list. */
+/** Muted and queued findings get separate rows, because they appear in other lists. */
 function nameRow(finding: Finding, ownName: string): string {
-  const list = listFor(finding);
+  const list = pickList(finding);
   const name = finding.cause === undefined ? ownName : `cause/${causeLabel(finding.cause)}`;
   return list === "muted" || list === "queued" ? `${name}/${list}` : name;
 }

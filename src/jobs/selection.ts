@@ -1,3 +1,8 @@
+// Narrows the Jobs report to what the user asked for.
+//
+// Related objects come along. If an alert names the CronJob `backup`, asking for that owner returns the CronJob's own
+// findings, and also those of its Jobs and their pods. If nothing has the requested name any more, the report shows the
+// last Events about it instead.
 import { compareText } from "../library/base/index.ts";
 import {
   controllerOf,
@@ -81,7 +86,7 @@ function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQu
     objects,
     ...countJobs(jobs, findings, isUnread),
     findings,
-    ...longRunning(jobs, source, evaluated, query),
+    ...selectLongRunning(jobs, source, evaluated, query),
     ...evaluatingAmong(jobs, evaluated),
   };
 }
@@ -97,7 +102,9 @@ function evaluatingAmong(
   return evaluating.length > 0 ? { evaluating } : {};
 }
 
-/** As long as an init container may run. */
+/**
+ * How long a Job must have run before we read its log for a repeating error. It matches what an init container gets.
+ */
 const LONG_RUN_MS = 15 * 60_000;
 const MAX_LONG_RUNNING = 20;
 
@@ -105,8 +112,8 @@ function startMs(job: DeepReadonly<Job>): number {
   return Date.parse(job.status.startTime ?? "");
 }
 
-/** Returns the Jobs of which only the log shows whether they work. */
-function longRunning(
+/** Returns the long-running Jobs that have no finding. Only their logs can show whether they are making progress. */
+function selectLongRunning(
   jobs: readonly DeepReadonly<Job>[],
   source: ObjectSource,
   { findings, isUnread }: EvaluatedJobs,
@@ -126,7 +133,7 @@ function longRunning(
   return repeating.length > 0 ? { repeating } : {};
 }
 
-/** Counts the objects of each type. Types that only explain others are left out if they have no objects. */
+/** Counts the objects of each type. Types that we only look up to explain a finding are left out if there are none. */
 export function countObjects(source: ObjectSource, namespaces: readonly string[]): JobsReport["objects"] {
   const counts = new ObjectCounts();
   for (const type of source.types()) {
@@ -161,13 +168,13 @@ function selectObjects(source: ObjectSource, evaluated: EvaluatedJobs, query: Jo
     ...(name === undefined ? keptJobs().filter(matches) : []),
     ...lists.flatMap(([, objects]) => objects),
   ]);
-  // The finding of a failed Job may outlast it.
+  // A failed Job's finding may outlive the Job, so match it by name too.
   const isNamed = ({ kind, namespace, name: own }: Finding["object"]): boolean =>
     selector === undefined && kind === "Job" && own === name && isInNamespaces(namespaces, namespace);
   const findings = all.filter(({ object }) => uids.has(object.uid) || isNamed(object));
   return {
     ...(name !== undefined && { jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)) }),
-    ...longRunning(jobs, source, evaluated, query),
+    ...selectLongRunning(jobs, source, evaluated, query),
     objects: counts.byPlural(),
     ...countJobs(jobs, findings, isUnread),
     ...evaluatingAmong(jobs, evaluated),
@@ -227,7 +234,7 @@ function selectPods(
   const pods = source
     .list(resources.pods)
     .filter(({ metadata }) => metadata.name === name && isInNamespaces(namespaces, metadata.namespace));
-  // An owner is selected with its own findings.
+  // A pod can own Jobs, and selecting it as an owner also returns its own findings.
   const owned = selectOwners(source, evaluated, namespaces, `pod/${name}`);
   const objects = { ...owned.objects, pods: pods.length + (owned.objects["pods"] ?? 0) };
   return { ...owned, pods: pods.map((pod) => podViewOf(pod, source)), objects };

@@ -1,3 +1,8 @@
+// Connects the Job alerts to the metrics and the state file.
+//
+// If the sidecar restarts while a CronJob is failing, the alert should carry on instead of resolving and firing again.
+// So we restore the workload records first, along with the time at which the sidecar was first installed. After that,
+// every scrape decides the alerts afresh (see decide.ts).
 import type { Env } from "../../library/base/index.ts";
 import type { Findings } from "../evaluation/open-findings.ts";
 import type { SavedStates } from "../evaluation/saved-states.ts";
@@ -25,7 +30,7 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
   const saved = savedStates?.earlierHistory;
   for (const record of saved?.workloads ?? []) workloads.set(record);
   for (const runs of saved?.runs ?? []) workloads.runsOf(runs.key).restore(runs);
-  // The timestamps of the API have whole seconds.
+  // Round down, because API timestamps have whole seconds.
   const installedMs = saved?.installedMs ?? Math.floor(env.clock.now() / 1_000) * 1_000;
   env.meter
     .gauge(installed)

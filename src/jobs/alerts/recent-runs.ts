@@ -5,10 +5,13 @@ import { recentRuns } from "../metrics.ts";
 import { ReplacedSeries } from "../replaced-series.ts";
 import { workloadLabels } from "./alert-series.ts";
 
-/** Work whose last failure is older has no series, so those of deleted workloads end too. */
+/** A workload's series end this long after its last failure, which also cleans up after deleted workloads. */
 const SHOWN_FOR_MS = 24 * 60 * 60_000;
 
-/** A single failure of frequent work raises no alert, so this exports how many of its recent runs have failed, for the dashboard. */
+/**
+ * Exports how many of a frequent workload's recent runs failed. If a CronJob runs every minute and fails now and then,
+ * it raises no alert, so the dashboard is where those failures show up.
+ */
 export function publishRecentRuns(workloads: WorkloadRecords, env: Pick<Env, "clock" | "meter">): void {
   const series = new ReplacedSeries(env.meter.gauge(recentRuns));
   env.meter.onCollect(() => {

@@ -1,3 +1,8 @@
+// Summarizes one CronJob from its schedule and its known runs.
+//
+// Suppose that an hourly CronJob's 09:00 run doesn't start. After a short grace period, it counts in `missedRuns`, and
+// once the checks would report it, the state becomes `missed`. No event announces either change, so each summary comes
+// with `changesAt`, the time at which the caller must compute it again. stuck-runs.ts adds the `stuck` state.
 import { type Finding, rfc3339 } from "../../cluster/findings/index.ts";
 import {
   CONTROLLER_GRACE_MS,
@@ -58,7 +63,7 @@ export interface CronJobSummary {
 
 interface SummarizedCronJob {
   readonly status: CronJobSummary;
-  /** When time alone changes the status. */
+  /** When the summary will next change even if no event arrives. */
   readonly changesAt: number;
 }
 
@@ -70,7 +75,7 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
   const { cronJob, parsed } = facts;
   const { metadata, spec } = cronJob;
   const { schedule: text = "", timeZone = null, suspend = false } = spec;
-  const { missedRuns, isOverdue, nextMs, changesAt } = dueRuns(facts, now);
+  const { missedRuns, isOverdue, nextMs, changesAt } = countDueRuns(facts, now);
   const message =
     "why" in parsed ? parsed.why : nextMs === undefined ? "no date within five years matches the schedule" : null;
 
@@ -119,13 +124,13 @@ interface DueRuns {
 }
 
 /** Counts missed runs, except one that was due a moment ago and may be starting, or one that another time zone would explain. */
-function dueRuns(facts: CronJobFacts, now: number): DueRuns {
+function countDueRuns(facts: CronJobFacts, now: number): DueRuns {
   const { schedule } = facts;
   const from = missedFrom(facts, now);
   const { times, more } = schedule && from ? schedule.missed(from.sinceMs, now) : { times: [], more: false };
   // "@every" counts from the last run.
   const nextMs = schedule?.next(from && !more ? (times.at(-1) ?? from.sinceMs) : now);
-  // The first comparison of time zones loads their data, which a cluster whose runs start on time never needs.
+  // Comparing time zones loads the zone data, so avoid it as long as runs start on time.
   const isStarting = now < (times[0] ?? now) + CONTROLLER_GRACE_MS;
   const overdue = isStarting ? undefined : overdueRun(facts, now);
   const dueMs = overdue?.uncertainUntilMs ?? now;

@@ -1,3 +1,8 @@
+// Builds the CronJob report and its state metric. CronJobHistory remembers the runs, and this file feeds it with events
+// and with the time.
+//
+// That time is when the caches were last known to be current, not the clock's. If the watch breaks at 08:59, we can't
+// see the 09:00 run, and mustn't report it as missed.
 import { setImmediate } from "node:timers/promises";
 import { type Clock, type Env, pauseUntilTick } from "../../library/base/index.ts";
 import {
@@ -33,7 +38,7 @@ export interface CronJobsReport extends ReportBase {
 export interface CronJobsOptions {
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string | undefined;
-  /** The limit of the meter. Defaults to none. */
+  /** The meter's limit on series per metric. Unlimited by default. */
   readonly maxSeries?: number | undefined;
   /** Returns the findings of Jobs, the worst first. */
   readonly findings: () => readonly Finding[];
@@ -43,7 +48,7 @@ export interface CronJobsOptions {
 /** The resource types that the summaries are built from. */
 export const cronJobTypes: readonly Resource[] = [resources.cronJobs, resources.jobs];
 
-/** Interval at which missed runs are counted. */
+/** How often to look for missed runs, which trigger no event. */
 const UPDATE_INTERVAL_MS = 5_000;
 
 /** Watches the CronJobs and Jobs of a source, remembers their runs, and reports a summary of each CronJob. */
@@ -81,7 +86,9 @@ export class CronJobs {
     } while (await pauseUntilTick(this.#clock, UPDATE_INTERVAL_MS, signal));
   }
 
-  /** Updates some of the CronJobs that time alone has changed. Returns whether none is left. */
+  /**
+   * Updates a batch of the CronJobs whose summary has changed with the passing of time. Returns true if none is left.
+   */
   advance(): boolean {
     return this.#source.isOnce || this.#history.advance(this.#knownUntil());
   }

@@ -5,7 +5,13 @@ import type { KeyedSummary } from "./stuck-runs.ts";
 
 type StateLabel = keyof typeof stateInfo.labels;
 
-/** The series of `stalewatch_cronjob_state_info`. It touches only those whose state has changed. */
+/**
+ * Publishes `stalewatch_cronjob_state_info`, touching only the series that changed since the last scrape.
+ *
+ * Each scrape is a round, which stamps the series that are still right. When a CronJob goes from `running` to `failed`,
+ * or is deleted, its series misses the stamp and is removed. Removals come before additions, so that old series don't
+ * count against the meter's limit.
+ */
 export class StateSeries {
   readonly #gauge: Family<StateLabel, Gauge>;
   readonly #dropped: Counter;
@@ -19,7 +25,7 @@ export class StateSeries {
     this.#maxSeries = maxSeries;
   }
 
-  /** `cronJobs` has the most urgent first, and those get a series if there are too many. */
+  /** `cronJobs` must be sorted by urgency, so that the most urgent ones keep their series if there are too many. */
   publish(cronJobs: readonly KeyedSummary[]): void {
     this.#round += 1;
     const changed: KeyedSummary[] = [];

@@ -1,3 +1,7 @@
+// Adds the findings about Jobs to the summaries of their CronJobs.
+//
+// By its history alone, a CronJob whose run can't pull its image is just `running`. The Job's finding turns that into
+// `stuck`. Any other state, such as `failed`, stays as it is and only gains `stuckRuns`.
 import { keyOf } from "../../library/kube/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import { type CronJobSummary, cronJobStates } from "./cronjob-summary.ts";
@@ -8,7 +12,10 @@ export interface KeyedSummary {
   readonly status: CronJobSummary;
 }
 
-/** Marks the CronJobs with stuck Jobs, and groups all by urgency. `findings` must have the worst first. */
+/**
+ * Marks the CronJobs that have stuck Jobs, and sorts all of them by state. Within a state, those with stuck Jobs come
+ * first. `findings` must be sorted worst first.
+ */
 export function withStuckRuns(
   cronJobs: readonly KeyedSummary[],
   findings: readonly Finding[],
@@ -19,19 +26,19 @@ export function withStuckRuns(
   const byUrgency: KeyedSummary[][] = [];
   for (const cronJob of cronJobs) {
     const own = byCronJob.get(cronJob.key);
-    const described = own ? { key: cronJob.key, status: marked(cronJob.status, own) } : cronJob;
+    const described = own ? { key: cronJob.key, status: markStuck(cronJob.status, own) } : cronJob;
     (byUrgency[2 * cronJobStates.indexOf(described.status.state) + Number(!own)] ??= []).push(described);
   }
   return byUrgency.flat();
 }
 
-function marked(cronJob: CronJobSummary, own: readonly Finding[]): CronJobSummary {
+function markStuck(cronJob: CronJobSummary, own: readonly Finding[]): CronJobSummary {
   const [{ object, check, reason, message }] = own as [Finding];
   const state = cronJob.state === "running" && own.some((one) => blocks(cronJob, one)) ? "stuck" : cronJob.state;
   return { ...cronJob, state, stuckRuns: { count: own.length, job: object.name, check, reason, message } };
 }
 
-/** A run that has finished blocks nothing, and neither does one whose work a later run has done. */
+/** Whether the finding is about a run that still matters: it hasn't finished, and no later run has done its work. */
 function blocks({ runs }: CronJobSummary, { object, severity }: Finding): boolean {
   return severity !== "info" && runs.some(({ job, result }) => job === object.name && result === "running");
 }

@@ -1,3 +1,9 @@
+// Gives the checks their view of the cluster, and records everything that they read through it.
+//
+// Suppose that a check looks up a Job's ConfigMap, and finds that it's missing. The view records the ConfigMap as a
+// dependency, so that the Job is evaluated again when it appears. Reads that can't be served are collected in `gaps`. A
+// view lasts for one evaluation of one object. If you add a method that reads other objects, record a dependency there
+// too, or findings will go stale.
 import {
   controllerOf,
   type DeepReadonly,
@@ -63,7 +69,7 @@ export class EvaluationView implements ClusterView {
   readonly #object: DeepReadonly<KubeObject>;
   readonly #parts: ViewParts;
   readonly #dependencies: Set<Dependency> = new Set();
-  /** The other Jobs of its owner or workload, and their pods. */
+  /** Dependencies on the other Jobs of the same owner or workload, and on their pods. */
   readonly #siblings: Set<Dependency> = new Set();
   #pods: OwnedList<Pod> | undefined;
   #jobs: OwnedList<Job> | undefined;
@@ -78,8 +84,9 @@ export class EvaluationView implements ClusterView {
   }
 
   /**
-   * Returns what the checks have read, except objects that the evaluated one owns, which always affect it. `withSiblings` adds the other Jobs
-   * of its owner or workload: they change how severe a finding is, but a healthy Job need not be evaluated when they change.
+   * Returns what the checks have read, except the evaluated object's own children, which always trigger an evaluation.
+   * `withSiblings` adds the other Jobs of its owner or workload. They affect how severe a finding is, but a healthy Job
+   * doesn't need another evaluation when they change.
    */
   dependencies(withSiblings: boolean): ReadonlySet<Dependency> {
     return withSiblings && this.#siblings.size > 0
@@ -95,7 +102,7 @@ export class EvaluationView implements ClusterView {
     if (uid !== this.#object.metadata.uid) {
       (this.#siblings.size > 0 ? this.#siblings : this.#dependencies).add(byOwner(resources.pods, uid));
     }
-    // Nearly every check reads the pods of its Job.
+    // Nearly every check asks for its Job's pods, so keep the last result.
     if (this.#pods?.owner !== uid) {
       const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
       const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
@@ -109,7 +116,7 @@ export class EvaluationView implements ClusterView {
   }
 
   #uncachedPods(): readonly DeepReadonly<Pod>[] {
-    // Objects of other types lack the field.
+    // Only a Job has this field, so the cast below is safe.
     const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
     if (!isManual || !this.#parts.objects.uncachedPods) return [];
     const job = this.#object as DeepReadonly<Job>;
@@ -129,7 +136,7 @@ export class EvaluationView implements ClusterView {
   failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined {
     const { runs, objects, now } = this.#parts;
     const read = runs.failureEventFor(job, now, () => objects.eventsOfRun(job, this.gaps));
-    // A failed lookup may be a long list, so only the next evaluation tries it again.
+    // Don't depend on a failed lookup, which may be an expensive list. The next evaluation will retry it anyway.
     const hasFailed = this.gaps.some(({ note }) => note !== undefined);
     if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
     return runs.causeOf(job, read?.words);
@@ -199,7 +206,7 @@ export class EvaluationView implements ClusterView {
     if (!owner) return undefined;
     const { namespace } = object.metadata;
     const found = this.#parts.objects.ownerOf(object);
-    // The owner may have no namespace.
+    // The owner may be cluster-scoped.
     if (!found?.metadata.namespace) this.#dependencies.add(nameDependency(typeOfOwner(owner), { name: owner.name }));
     if (namespace) this.#dependencies.add(nameDependency(typeOfOwner(owner), { namespace, name: owner.name }));
     return found;
@@ -207,7 +214,7 @@ export class EvaluationView implements ClusterView {
 
   unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
     if (this.#parts.states) return observedAt(this.#parts.states.unchangedSince(what, token));
-    // A state ends when the object or its pods change.
+    // With a single read, all we know is that the state has lasted since the object or its pods last changed.
     return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
   }
 

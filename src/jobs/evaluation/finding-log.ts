@@ -2,12 +2,15 @@ import { Burst, type Env, type LogFields } from "../../library/base/index.ts";
 import { keyOf } from "../../library/kube/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 
-/** Up to this many objects that change together get a line each. Often, they are a Job and its owner. */
+/** If more objects than this change together, they share one line. A few are normal, such as a Job and its owner. */
 const MAX_LINES = 3;
 
 /**
- * Logs when an object becomes stuck, when its finding changes, and when it is no longer stuck. If many objects change at about the same
- * time, for example at the start, one line counts them by check and severity, and only level debug has a line per object.
+ * Logs when an object becomes stuck, when its finding changes, and when it recovers.
+ *
+ * If the sidecar starts in a cluster with 200 stuck Jobs, a warning for each would bury everything else. So we hold
+ * changes back until their burst ends, and log one line that counts them by check and severity. The individual objects
+ * are then logged at debug level.
  */
 export class FindingLog {
   readonly #log: Env["log"];
@@ -36,7 +39,7 @@ export class FindingLog {
     else if (was) this.#solved.add(was);
   }
 
-  /** Logs immediately what is left to log. */
+  /** Logs any changes that are still held back. */
   end(): void {
     this.#stuck.end();
     this.#solved.end();

@@ -5,16 +5,19 @@ import { type Dependency, nameDependency } from "./dependencies.ts";
 import { LookupReader, type LookupReaderOptions } from "./lookups.ts";
 
 /**
- * Reads the namespaces that findings are in, and reads them again every minute while they are asked for. Not the reader of the checks: a
- * namespace that cannot be read neither holds back a finding nor makes a report incomplete.
+ * Reads the Namespace objects that findings are in. Each is refreshed every minute, for as long as someone has asked
+ * for it since the previous refresh.
+ *
+ * This is separate from the checks' own reader, so that an unreadable namespace doesn't delay a finding or make a
+ * report incomplete.
  */
 export class NamespaceReader {
   readonly #lookups: LookupReader;
-  /** Those that were asked for since the last refresh. */
+  /** The namespaces that were asked for since their last refresh. The refresh removes the entry. */
   readonly #wanted: Set<Dependency> = new Set();
 
   constructor({ client, env, namespaces = [] }: LookupReaderOptions) {
-    // A Role cannot allow reading namespaces, so the refusal is expected.
+    // With only Roles, we expect to be denied access to namespaces, so don't log it.
     this.#lookups = new LookupReader({
       client,
       namespaces,

@@ -12,7 +12,8 @@ import { OfflineEvaluation } from "./offline.ts";
 import { ownersInEvents } from "./owners-in-events.ts";
 import { namedPods, podsWithoutJob } from "./single-pods.ts";
 
-// Runs the checks on objects that were read once, from a dump or a list. States without an API timestamp then have an unknown age.
+// Runs the checks on objects that were read only once, from a dump or a list, as `stalewatch jobs` does without a
+// sidecar. We haven't watched these objects, so a state has a known age only if the API has a timestamp for it.
 
 export interface OnceOptions extends CheckOptions {
   /** Evaluates the pods with this name, instead of those that have lost their Job. */
@@ -27,7 +28,7 @@ export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvalu
     ...checksOf(checks),
     types: [...types, checks.pod === undefined ? podsWithoutJob(snapshot) : namedPods(checks.pod)],
     objects,
-    // The metadata of a Job shows that its deletion is blocked.
+    // A blocked deletion shows in the Job's own metadata, so it can be reported without the pods.
     hasUnreadPods: (job) =>
       !isDeleting(job) && source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
     once: true,
@@ -46,7 +47,10 @@ export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvalu
   return evaluation;
 }
 
-/** Evaluates what was listed, and reads more about objects that look wrong until the monotonic time `lookUpUntil`. */
+/**
+ * Evaluates the listed objects, and looks up details such as Events for those that look wrong. Lookups that haven't
+ * finished by `lookUpUntil`, a monotonic time, are reported as unread.
+ */
 export async function evaluateList(
   source: ListedSource,
   options: OnceOptions & { readonly lookUpUntil: number },
@@ -85,7 +89,10 @@ export async function evaluateList(
   return evaluation;
 }
 
-/** Evaluates Leases without any other object. Only those of the control plane, which always needs a leader, can have findings then. */
+/**
+ * Evaluates Leases on their own. Without other objects, only the control plane's Leases can have findings, because
+ * those always need a leader.
+ */
 export function evaluateLeases(leases: KnownLeases["items"], checks: CheckOptions, now: number): readonly Finding[] {
   const snapshot = new ClusterSnapshot();
   for (const lease of leases) snapshot.set(resources.leases, lease);

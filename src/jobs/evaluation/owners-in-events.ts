@@ -21,8 +21,11 @@ export interface OwnerInEvent {
 }
 
 /**
- * Returns stand-ins for custom resources that a dump lacks, but whose Events say that they cannot create a Job, so that they get a finding
- * too. Leaves out built-in types, and the types of `known` that the dump has.
+ * Returns stand-ins for custom resources that appear in a dump only through their Events.
+ *
+ * Suppose that a dump has no Backup objects, but has an Event that says that a Backup's Job was rejected. There is
+ * neither a Job nor an owner to attach the finding to, so we make up the owner from the Event's reference. Skips
+ * built-in types, and the types in `known` that the dump does contain.
  */
 export function ownersInEvents(snapshot: ClusterSnapshot, known: readonly OwnerRules[]): readonly OwnerInEvent[] {
   const evaluated = new Set(

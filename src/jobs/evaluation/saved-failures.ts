@@ -1,3 +1,7 @@
+// Converts failed Jobs to and from the state file.
+//
+// A Job with a short ttlSecondsAfterFinished may be gone by the time the sidecar restarts, so its finding survives only
+// if we save the Job. The file outlives the process, so we keep secrets out of it, and validate what we read back.
 import { isRecord } from "../../library/base/index.ts";
 import { JsonObjects, resources } from "../../library/kube/index.ts";
 import { withMaskedMessages } from "../../formats/mask/index.ts";
@@ -12,8 +16,8 @@ const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Prepares a failed Job for the state file, which lets its finding survive a restart. Leaves out what may contain a secret: the termination
- * message, and annotations that no check reads. Masks secrets in other messages.
+ * Prepares a failed Job for the state file. Drops the termination message and the annotations that no check reads,
+ * because they may contain secrets, and masks secrets in the other messages.
  */
 export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
   const read = Object.entries(job.metadata.annotations ?? {}).filter(([name]) => READ_AFTER_FAILURE.has(name));
