@@ -1,3 +1,8 @@
+// Computes the bounds on a cache's lag. We can't see when etcd committed a change, only when we sent a read and when a
+// response or an event arrived, so the result is a range. lagBounds() has a worked example.
+//
+// The head is the API server's history as we observed it: its consistent reads, and its points. A point holds one or
+// more merged events, or marks a gap if it has none.
 import { countBefore, type HeadPoint, type HeadRead, type HeadView } from "./head-table.ts";
 
 /** "all": a cache contains every object that the head watch selects. "unknown": it may contain fewer, so it may not need every event. */
@@ -23,14 +28,16 @@ export interface LagBounds {
 }
 
 /**
- * Returns bounds of the lag: the time since the first change that the cache is missing was committed, or 0 if it is missing none.
+ * Returns bounds on the lag, which is the time since the first change that the cache is missing was committed, or 0 if
+ * it isn't missing any.
  *
- * Upper bound: a consistent read that did not return the change was sent before it was committed. Events and bookmarks prove nothing
- * here, because they can be delayed. Lower bound: a change that has arrived, or that a read returned, was committed before.
- * docs/reference/lag.md explains why both are true.
+ * For the upper bound, a consistent read that didn't return the change must have been sent before the commit. Events
+ * and bookmarks prove nothing here, because they can be delayed. For the lower bound, a change must have been committed
+ * by the time its event arrived or a read returned it. docs/reference/lag.md has the full argument.
  *
- * Example: a read that is sent at 10 s returns version 100. Version 101 is committed at 12 s and arrives at the head watch at 13 s. At
- * 20 s, the cache is still at version 100. Its lag is 8 s, and the bounds are 20 - 13 = 7 s and 20 - 10 = 10 s.
+ * For example, a read sent at 10 s returns version 100. Version 101 is committed at 12 s, and reaches the head watch at
+ * 13 s. At 20 s, the cache is still at version 100. Its lag is 8 s, and the bounds are 20 - 13 = 7 s and 20 - 10 = 10
+ * s.
  */
 export function lagBounds(head: HeadView, cache: CacheObservation): LagBounds {
   if (cache.sentAt < head.beganAt) {

@@ -13,8 +13,12 @@ export const UNCONFIRMED: string =
   "and no HTTP proxy between Stalewatch and several API servers. Findings are not affected";
 
 /**
- * Tests whether a consistent read brings the API server's watch cache up to date, as seen on the same connection. Only then does a bookmark
- * confirm the read. A watch cache that is up to date for another reason passes too, so test several types. Rejects like a list.
+ * Tests whether a consistent read also brings the API server's watch cache up to date. Only then can a bookmark confirm
+ * a read.
+ *
+ * We read the latest version, and then ask the watch cache for its own over the same connection. If that is older, the
+ * answer is no. The watch cache may also be current by coincidence, so callers should test several types. Rejects if
+ * either list does.
  */
 export async function followsReads(
   client: Pick<ListerWatcher, "list">,

@@ -1,3 +1,8 @@
+// Reads the namespace and selectors that a target exports for each cache.
+//
+// If a controller caches only the pods with `app=web`, changes to other pods aren't lag, so we need a head watch with
+// the same selector. That lets a target make us open watches, so we validate its scopes and limit their number. A scope
+// frees its slot once it hasn't been exported for `LINGER_MS`.
 import { type Clock, pluralize } from "../../library/base/index.ts";
 import {
   parseFieldSelector,
@@ -36,10 +41,12 @@ export function parseScope(labels: ReadonlyMap<string, string>): Scope | undefin
   };
 }
 
-/** Limits the head watches that one target causes with its scopes, also if it exports new ones at every scrape. */
+/** Limits how many head watches one target can cause, even if it exports different scopes at every scrape. */
 export class ExportedScopes {
   readonly #clock: Clock;
-  /** When each filtered scope was last exported. Its head watch lingers after that. */
+  /**
+   * When each filtered scope was last exported, in monotonic time. Its head watch stays open for `LINGER_MS` longer.
+   */
   readonly #usedAt: Map<string, number> = new Map();
   #refused = 0;
 

@@ -9,7 +9,7 @@ export interface TargetGroup extends Pick<Target, "name" | "address"> {
   discover(clock: Clock, signal: AbortSignal): Promise<readonly Target[]>;
 }
 
-/** Each process adds several series per cache. */
+/** Limits the size of a group, because each process adds several series per cache. */
 const MAX_MEMBERS = 20;
 
 /** Throws if a group has more than 20 processes, because its selector is then too wide. */
@@ -19,8 +19,11 @@ export function limitMembers(count: number, address: string, remedy: string): vo
 }
 
 /**
- * Returns the targets to scrape now. Never rejects: if discovery fails, their scrapes fail. Then the `previous` targets remain, so that a
- * short outage does not erase their history. Without any, the group itself is the target that fails.
+ * Returns the targets to scrape now. Never rejects: a discovery error becomes the result of each target's scrape.
+ *
+ * If listing a Service's pods times out, we return the `previous` targets as failing, so that a short outage doesn't
+ * erase their history. If there are none, or the selection itself is the problem, the group is reported as a single
+ * failing target.
  */
 export async function currentTargets(
   configured: Target | TargetGroup,

@@ -14,7 +14,7 @@ export interface CredentialFiles {
 
 type HttpCredentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", string>>>;
 
-/** A bundle of all public CAs has a quarter of a MiB. */
+/** Generous: even a bundle of all public CAs is only about a quarter of a MiB. */
 const MAX_FILE_BYTES = 16 << 20;
 
 /** Reads the files. Rejects with the result of `errorOf` if one is unreadable, or if the token is malformed. */
@@ -48,7 +48,7 @@ export interface HttpGetRequest {
   readonly url: URL;
   readonly credentials?: HttpCredentials;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The only limit on the time of the response. */
+  /** The only timeout that applies to the response. */
   readonly signal: AbortSignal;
 }
 
@@ -61,8 +61,11 @@ interface HttpGetResponse extends Pick<Dispatcher.ResponseData, "statusCode" | "
 const KEEP_ALIVE_MS = 90_000;
 
 /**
- * The client for every server but the API server: targets, Prometheus and sidecars. Keeps one connection while the certificates stay the
- * same. Follows no redirect, so that credentials go only where the user sends them.
+ * The HTTP client for everything but the API server: targets, Prometheus and sidecars.
+ *
+ * It keeps one connection per server. When a request brings different certificates, as after a rotation, we open a new
+ * connection and let the old one finish its requests. Redirects aren't followed, so that credentials only go where the
+ * user sends them.
  */
 export class HttpClient implements AsyncDisposable {
   readonly #connect: ConnectOptions | "global";
@@ -74,7 +77,10 @@ export class HttpClient implements AsyncDisposable {
     this.#connect = connect;
   }
 
-  /** Sends a GET, and drops what `read` leaves of the body. Rejects with the error of Node, undici or `read`, or the signal's reason. */
+  /**
+   * Sends a GET, and discards any of the body that `read` doesn't consume. Rejects with the error from Node, undici or
+   * `read`, or with the signal's reason.
+   */
   async get<T>(options: HttpGetRequest, read: (response: HttpGetResponse) => Promise<T>): Promise<T> {
     const { url, signal, credentials: { token, ...certificates } = {} } = options;
     const { statusCode, headers, body } = await request(url, {

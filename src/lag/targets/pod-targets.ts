@@ -1,3 +1,7 @@
+// Discovers a controller's pods, so that each can be scraped directly.
+//
+// Scraping a Service with two replicas would reach either one at random, and mix up the leader's caches with the
+// standby's. So we list the pods on each discovery, and connect to each pod's IP address for a single scrape.
 import { isIP } from "node:net";
 import { omitUndefined } from "../../library/base/index.ts";
 import { defineResource, type KubeClient, type KubeObject, type Resource } from "../../library/kube/index.ts";
@@ -7,7 +11,7 @@ import type { ScrapeSource } from "./scrape/parser.ts";
 import { limitMembers, type TargetGroup } from "./groups.ts";
 import type { Target } from "./scraped-metrics.ts";
 
-/** Selects pods by a Service or by labels. It covers one namespace, so that the users of other namespaces cannot add any. */
+/** Selects pods by a Service or by labels, within one namespace, so that other tenants can't add their own pods. */
 export interface PodSelection {
   readonly by: "service" | "pods";
   readonly namespace: string;

@@ -1,3 +1,9 @@
+// Reads cache versions from Prometheus, for controllers that we can't scrape ourselves.
+//
+// A version means little without the time at which it was exported: a sample from 25 s ago would make a healthy cache
+// look 25 s behind. So we find each process's last scrape, fetch the samples with exactly that timestamp, and convert
+// it to our own clock. That works only on the Prometheus that did the scraping. A store such as Thanos has a different
+// clock, so its samples come with `timeProblem` instead of times.
 import { type Clock, oneLine, type Sample } from "../../library/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeResult, ScrapeTimes } from "./scrape/parser.ts";
@@ -54,7 +60,7 @@ export function prometheusTargets(options: PrometheusTargetsOptions): TargetGrou
       const targets: Target[] = [];
       for (const labels of processes) {
         const name = targetName(labels);
-        const scrape = await lastScrape(prometheus, labels, selector, local.has(name) ? timesOf : undefined);
+        const scrape = await readLastScrape(prometheus, labels, selector, local.has(name) ? timesOf : undefined);
         targets.push({ name, address, source: finishedSource(scrape) });
       }
       return targets;
@@ -68,7 +74,7 @@ async function findProcesses(
   { address, selector }: PrometheusTargetsOptions,
 ): Promise<readonly PromLabels[]> {
   const versions = [...STORE_VERSIONS].map((metric) => `last_over_time(${metric}{${selector}}[15m])`);
-  // `up` remains while scrapes fail, and ends with the pod. The last part excludes this sidecar, whose caches are "self".
+  // `up` continues while scrapes fail, and ends with the pod. The `unless` excludes sidecars, whose caches are "self".
   const found = await prometheus.query(
     `up{${selector}} and on (job, instance) (${versions.join(" or ")}) unless on (job, instance) stalewatch_target_up`,
   );
@@ -113,8 +119,11 @@ async function readClock(prometheus: PrometheusConnection, clock: Clock): Promis
   });
 }
 
-/** Rebuilds the last scrape of a process. Only a range selector returns its timestamp instead of the time of the query. */
-async function lastScrape(
+/**
+ * Reconstructs a process's last scrape. We need a range selector to get the scrape's timestamp, because an instant
+ * query returns the time of the query instead.
+ */
+async function readLastScrape(
   prometheus: PrometheusConnection,
   target: PromLabels,
   selector: string,
@@ -131,7 +140,7 @@ async function lastScrape(
   const [at, duration] = last;
   const series = await wantedSeries(prometheus, matchers, at);
   const samples = series.flatMap(({ labels, samples: values }) =>
-    values.map(([, value]) => sampleOf(labels, target, value)),
+    values.map(([, value]) => restoreSample(labels, target, value)),
   );
   if (samples.length === 0) {
     return new ScrapeError(
@@ -150,7 +159,7 @@ async function wantedSeries(
   matchers: string,
   at: number,
 ): Promise<readonly PromSeries[]> {
-  // `or` ignores names, so it would drop a metric that has the same labels as another.
+  // Copy the name into a label, because `or` ignores names and would drop a metric with the same labels as another.
   const metrics = WANTED_NAMES.map((name) => {
     return `label_replace(last_over_time(${name}{${matchers}}[1ms]),"${NAME_LABEL}","${name}","","")`;
   });
@@ -162,7 +171,7 @@ async function wantedSeries(
 }
 
 /** Restores the exported labels. Prometheus drops empty ones, such as the core group, and renames those that the target has too. */
-function sampleOf({ [NAME_LABEL]: name = "", ...stored }: PromLabels, target: PromLabels, value: number): Sample {
+function restoreSample({ [NAME_LABEL]: name = "", ...stored }: PromLabels, target: PromLabels, value: number): Sample {
   const labels = new Map([["group", ""]]);
   for (const [label, text] of Object.entries(stored)) {
     if (text !== target[label]) labels.set(label.replace(/^exported_/, ""), text);

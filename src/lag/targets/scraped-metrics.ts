@@ -1,3 +1,9 @@
+// Extracts what Stalewatch needs from another process's /metrics: cache versions, stale sync skips, work queues and
+// leadership.
+//
+// For example, kube-controller-manager's `informer_store_resource_version` series for Jobs becomes an ExportedCache,
+// whose version is later compared with the head. We don't control what a target exports, so the `MAX_` constants cap
+// what one scrape can make us keep, and a note says when a list was cut short.
 import { type Clock, getOrCreate, pluralize, type Sample, withTimeout } from "../../library/base/index.ts";
 import { cacheLateWrite, cacheMissingWrite, type WriteEvidence } from "../../library/controller/index.ts";
 import type { Scope } from "../../library/kube/index.ts";
@@ -171,7 +177,7 @@ export const SKIPPING_CONTROLLERS: Readonly<Record<string, string>> = {
   statefulset: "statefulset_controller_stale_sync_skips_total",
 };
 
-/** The metrics that `isWanted` accepts, as a list for PromQL, in which not every engine accepts a pattern for names. */
+/** The wanted metrics as an explicit list, because not every PromQL engine accepts a pattern for metric names. */
 export const WANTED_NAMES: readonly string[] = [
   ...NAMES,
   "stale_sync_skips_total",
@@ -184,7 +190,7 @@ function isWanted(name: string): boolean {
 
 /** Extracts caches, queues and leadership from the samples of a scrape. Never throws: ignores what it cannot use, and notes it. */
 export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
-  const notes = [...notesOf(scrape)];
+  const notes = [...describeScrapeProblems(scrape)];
   const named = (isNamed: (name: string) => boolean): readonly Sample[] =>
     scrape.samples.filter(({ name }) => isNamed(name));
   const limit = <T>(max: number, what: string, items: readonly T[]): readonly T[] => {
@@ -201,14 +207,14 @@ export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
     isLeader: leaders.length === 0 ? undefined : leaders.includes(true),
     leases: limit(MAX_OTHERS, "leases", leases),
     caches: withDetails(
-      limit(MAX_CACHES, "caches", cachesOf(named((name) => STORE_VERSIONS.has(name)))),
+      limit(MAX_CACHES, "caches", parseCaches(named((name) => STORE_VERSIONS.has(name)))),
       scrape.samples,
       notes,
     ),
     readWaits: readWaitsOf(scrape.samples),
-    skips: limit(MAX_OTHERS, "stale sync skip counters", skipsOf(named((name) => SKIPS.test(name)))),
-    queues: limit(MAX_OTHERS, "work queues", queuesOf(scrape.samples)),
-    reconciles: limit(MAX_OTHERS, "controllers", reconcilesOf(scrape.samples)),
+    skips: limit(MAX_OTHERS, "stale sync skip counters", parseSkips(named((name) => SKIPS.test(name)))),
+    queues: limit(MAX_OTHERS, "work queues", parseQueues(scrape.samples)),
+    reconciles: limit(MAX_OTHERS, "controllers", parseReconciles(scrape.samples)),
     rateLimiterSeconds: named((name) => name === RATE_LIMITER).reduce(
       (sum, { value }) => sum + (isCount(value) ? value : 0),
       0,
@@ -217,7 +223,7 @@ export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
   };
 }
 
-function* notesOf({ duplicates, malformed, types, timeProblem }: ScrapeResult): Generator<string> {
+function* describeScrapeProblems({ duplicates, malformed, types, timeProblem }: ScrapeResult): Generator<string> {
   if (timeProblem !== undefined) yield timeProblem;
   if (duplicates > 0) yield `ignored ${duplicates} duplicate series`;
   if (malformed > 0) yield `ignored ${pluralize(malformed, "malformed line")}`;
@@ -234,7 +240,7 @@ function expectedType(name: string): string {
   return name.endsWith("_total") ? "counter" : "gauge";
 }
 
-function cachesOf(samples: readonly Sample[]): readonly ExportedCache[] {
+function parseCaches(samples: readonly Sample[]): readonly ExportedCache[] {
   const caches = new Map<string, ExportedCache>();
   for (const { labels, value } of samples) {
     const [name, group, version, resource] = ["name", "group", "version", "resource"].map((label) =>
@@ -242,12 +248,12 @@ function cachesOf(samples: readonly Sample[]): readonly ExportedCache[] {
     );
     if (name === undefined || group === undefined || version === undefined || resource === undefined) continue;
     const key = [name, group, version, resource].join("\u0000");
-    if (!caches.has(key)) caches.set(key, { name, group, version, resource, storeVersion: storeVersionOf(value) });
+    if (!caches.has(key)) caches.set(key, { name, group, version, resource, storeVersion: parseStoreVersion(value) });
   }
   return [...caches.values()];
 }
 
-/** Adds the scope and the evidence of writes, whose series have the labels of the cache's version. */
+/** Adds each cache's scope and write delays. Those series have the same labels as the cache's version. */
 function withDetails(
   caches: readonly ExportedCache[],
   samples: readonly Sample[],
@@ -279,14 +285,14 @@ function msOf(seconds: readonly Sample[] | undefined): number {
   return isCount(ms) ? ms : 0;
 }
 
-function storeVersionOf(value: number): string {
+function parseStoreVersion(value: number): string {
   if (value === 0) return "";
-  // Such a value may have been rounded, so return an invalid version.
+  // A float this large may have been rounded, so return something that can't be mistaken for a valid version.
   if (value > Number.MAX_SAFE_INTEGER) return value.toExponential();
   return Number.isInteger(value) ? String(BigInt(value) % 10n ** 15n) : String(value);
 }
 
-function skipsOf(samples: readonly Sample[]): readonly StaleSyncSkips[] {
+function parseSkips(samples: readonly Sample[]): readonly StaleSyncSkips[] {
   const skips = new Map<string, StaleSyncSkips>();
   for (const { name, labels, value } of samples) {
     const controller = shortLabel(labels, "controller") || SKIPS.exec(name)?.[1];
@@ -299,7 +305,7 @@ function skipsOf(samples: readonly Sample[]): readonly StaleSyncSkips[] {
   return [...skips.values()];
 }
 
-function queuesOf(samples: readonly Sample[]): readonly TargetQueue[] {
+function parseQueues(samples: readonly Sample[]): readonly TargetQueue[] {
   return [...sumsBy("name", samples, QUEUE)].map(([name, sum]) => ({
     name,
     depth: sum("depth"),
@@ -312,7 +318,7 @@ function queuesOf(samples: readonly Sample[]): readonly TargetQueue[] {
   }));
 }
 
-function reconcilesOf(samples: readonly Sample[]): readonly TargetReconciles[] {
+function parseReconciles(samples: readonly Sample[]): readonly TargetReconciles[] {
   const results = new Map<string, Map<string, number>>();
   for (const { name, labels, value } of samples) {
     const controller = shortLabel(labels, "controller");

@@ -3,7 +3,10 @@ import { readBody } from "../../../library/kube/index.ts";
 import { responseError, ScrapeError } from "./errors.ts";
 import { ExpositionParser, type ScrapeSource, type ScrapeResult } from "./parser.ts";
 
-/** Accepts /metrics and /apis/.../metrics. Excludes the core group, with its Secrets and proxies, and every encoding of a path to it. */
+/**
+ * Accepts /metrics and /apis/.../metrics. The request carries our cluster credentials, so this rules out the core
+ * group, with its Secrets and proxies, and any encoded path that could lead there.
+ */
 export function isMetricsPath(path: string): boolean {
   return /^(?:\/apis(?:\/(?!proxy\/|secrets\/)[a-z\d][-.a-z\d]*){3,})?\/metrics$/.test(path);
 }
@@ -24,7 +27,7 @@ export class ApiServerMetrics implements ScrapeSource {
       const { status, headers, body } = await this.#transport.exchange({
         method: "GET",
         path,
-        // An aggregated API negotiates among the formats of objects, even if it returns text.
+        // An aggregated API negotiates only object formats, even when it returns text, so accept anything.
         headers: { accept: "*/*", "user-agent": "stalewatch" },
         pool: "requests",
         signal,

@@ -1,3 +1,7 @@
+// A streaming parser for /metrics responses.
+//
+// A target may export megabytes of histograms, of which we need a few dozen lines. So we read only the name of each
+// line from the raw bytes, and decode the rest only if it's wanted. Use a new parser for each scrape.
 import { parseSeries, type Sample, TYPE_LINE } from "../../../library/base/index.ts";
 import { ScrapeError } from "./errors.ts";
 
@@ -38,7 +42,7 @@ export interface ExpositionLimits {
   readonly maxSamples?: number;
 }
 
-/** Size of the lines with wanted samples and types. */
+/** Limits the total size of the lines that we keep, because the limit on samples doesn't bound their labels. */
 const MAX_KEPT_BYTES = 8 * 1024 * 1024;
 
 const NEWLINE = 0x0a;
@@ -128,7 +132,7 @@ export class ExpositionParser {
     while (start < end && BLANK.has(bytes[start] ?? 0)) start += 1;
     if (start === end) return;
     if (bytes[start] === HASH) return this.#comment(bytes, start, end);
-    // The name is quoted inside the braces, which no wanted metric needs.
+    // This line has a quoted UTF-8 name inside the braces. None of the metrics that we want is written that way.
     if (bytes[start] === BRACE) return;
     const at = endOfName(bytes, start, end);
     if (at === undefined || end - start > this.#limits.maxLineBytes) this.#malformed += 1;
@@ -154,7 +158,7 @@ export class ExpositionParser {
         "check which metric has so many series",
       );
     }
-    // A substring keeps the whole line in memory.
+    // Count the whole line, because the labels are substrings that keep all of it in memory.
     this.#keep(name.length + end - at);
     this.#seen.add(key);
     this.#samples.push({ name, labels: series.labels, value: series.value });
