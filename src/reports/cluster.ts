@@ -1,3 +1,8 @@
+// Produces a report from a live cluster in one pass, for commands that run without a sidecar.
+//
+// Each feature reads only what it needs. `stalewatch jobs`, for example, lists and evaluates the Jobs, and reads the
+// control plane's objects only if a finding may be the control plane's fault. `stalewatch controllers` can take longer:
+// one read can't reveal a write loop, so if an object was only just written, we watch it for a while.
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../library/base/index.ts";
 import { isFinishedJob, resources } from "../library/kube/index.ts";
 import { type FollowedObjects, CommandInputs, LOOP_WINDOW_MS } from "../controllers/index.ts";
@@ -28,14 +33,14 @@ export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, Fe
   readonly lookups?: readonly Pick<JobsQuery, "name" | "owner" | "pod">[];
 }
 
-/** Lookups end after this part of the timeout: findings without details are better than none. */
+/** Lookups may use this share of the timeout. We stop them early, because findings without details beat no findings. */
 const LOOKUP_SHARE = 0.8;
 /** Only an object that was written within this time can be in a write loop. */
 const RECENT_WRITE_MS = 2_000;
 /** How long to watch a write loop. One that reaches its threshold later is reported as pending. */
 const MAX_WATCH_MS = 120_000;
 const LOOP_POLL_MS = 500;
-/** The Leases are read again after this time: during a slow read of logs, the copies would seem to have expired. */
+/** If reading the logs takes longer than this, we read the Leases again. Our copies would otherwise look expired. */
 const CONFIRMED_FOR_MS = 3_000;
 
 /**
@@ -155,7 +160,7 @@ async function evaluate(source: ListedSource, options: AskClusterOptions): Promi
   });
 }
 
-/** A single check watches only the requested types, and lists the others once. */
+/** A one-off command watches only the requested types, and lists the others once. */
 function isWatched({ policy }: ProfiledType): boolean {
   return policy.isRequested;
 }
@@ -175,7 +180,7 @@ async function watchLoops(
 ): Promise<void> {
   const startedAt = clock.now();
   onWait?.(`an object was just written: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
-  // The window of an object starts with its next write.
+  // Allow some extra time, because an object's window only starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);
   const isPending = (): boolean => followed.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
   if (isPending()) onWait?.("an object is being rewritten in a loop: watching until it stops or reaches its threshold");

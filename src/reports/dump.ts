@@ -1,3 +1,8 @@
+// Produces reports from a dump, which may not say when it was taken.
+//
+// Suppose that a pod has been pending since 09:00, and the dump could be from any time between 09:01 and 11:00. At
+// 09:01 that's normal, and at 11:00 the Job is stuck. So we evaluate the dump at both times, and report the earlier
+// result. Anything that's a problem only at the later time goes into `unread`, because it's unknown, not healthy.
 import { keyOf } from "../library/kube/index.ts";
 import { type ControllersReport, type ControllersQuery, hasProblem } from "../controllers/index.ts";
 import type { CronJobsReport } from "../jobs/cronjobs/index.ts";
@@ -16,10 +21,7 @@ import {
 } from "../cluster/sources/index.ts";
 import { type Reports, type ReportsWithLogs, type FeatureOptions, Features, type InspectionParts } from "./reports.ts";
 
-/**
- * Returns the reports about a dump. A dump may not show when it was made, so it is evaluated at the earliest and at the latest possible
- * time. The reports are as of the earliest. What is a problem only at the latest is listed in `unread`: it is unknown, not healthy.
- */
+/** Returns the reports for a dump, as of the earliest time at which it can have been taken. */
 export function dumpReports(
   dump: Dump,
   digests: DumpedDigests,
@@ -56,7 +58,7 @@ function jobsAtEveryTime({ earliest, latest, times }: ReportsAtBounds, query: Jo
   const report = earliest.jobs({ ...query, all: true, uncertain: new Set(possible.keys()) });
   const findings = report.findings
     .filter(({ state, object }) => query.all === true || state !== "pending" || possible.has(object.uid))
-    .map((finding) => atEveryTime(finding, possible.get(finding.object.uid)))
+    .map((finding) => keepWhatIsCertain(finding, possible.get(finding.object.uid)))
     .toSorted((a, b) => bySeverity(a.severity, b.severity));
   return {
     ...report,
@@ -70,7 +72,7 @@ function byUid(findings: readonly Finding[]): ReadonlyMap<string, Finding> {
 }
 
 /** Keeps what the findings of an object at the earliest and at the latest time have in common. */
-function atEveryTime(earliest: Finding, latest: Finding | undefined): Finding {
+function keepWhatIsCertain(earliest: Finding, latest: Finding | undefined): Finding {
   if (!latest) return earliest;
   if (earliest.state === "pending") return { ...earliest, severity: "info", ageSeconds: null };
   const severity = bySeverity(earliest.severity, latest.severity) < 0 ? latest.severity : earliest.severity;
@@ -117,7 +119,10 @@ function controllersAtEveryTime(
   return { ...report, unread: [...report.unread, ...times.timeCaveatFor(names, "may have stopped responding")] };
 }
 
-/** Adds to `unread` the types whose objects wait since an unknown time. Such a wait reaches no threshold, and may hide a finding. */
+/**
+ * Adds to `unread` the types whose objects have been waiting for an unknown time. Such a wait never reaches a
+ * threshold, so it may hide a finding.
+ */
 function withMissingAges(report: ControllersReport, digests: DumpedDigests): ControllersReport {
   const missing = digests.list().types.flatMap(({ type, objects }): readonly Unread[] => {
     const what = pluralOf(type);

@@ -1,3 +1,7 @@
+// Produces reports from files instead of a cluster: either dumps (see dump.ts) or one recording.
+//
+// The main risk is a false all-clear. If someone passes a dump that contains only Services, there are no findings, but
+// that says nothing about their Jobs. So we fail with advice on how to create a useful dump.
 import { pluralize, StalewatchError, systemClock } from "../library/base/index.ts";
 import { type Resource, resources } from "../library/kube/index.ts";
 import { CommandInputs } from "../controllers/index.ts";
@@ -26,7 +30,10 @@ import { withUnmatched } from "./unmatched.ts";
 export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, ObjectFilter {
   /** The user's profiles. A recording contains those that it was made with. */
   readonly profiles?: readonly Profile[];
-  /** The `limit` of the query of `controllers`. A recording needs it in advance, because it builds its reports during its replay. */
+  /**
+   * The `limit` for the `controllers` query. A recording needs it up front, because it builds its reports as it
+   * replays.
+   */
   readonly limit?: number;
   readonly inspect?: InspectOptions | undefined;
   /** Receives the problems of files that have nothing to evaluate. */
@@ -104,7 +111,7 @@ function requireControllers(dump: Dump, digests: DumpedDigests, { paths, namespa
   throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, dump.remedy);
 }
 
-/** The types without which the report of a feature means nothing. */
+/** The types that each feature's report is meaningless without. */
 const NEEDED: Readonly<Record<Feature, readonly Resource[]>> = {
   jobs: [resources.jobs, resources.pods],
   cronJobs: cronJobTypes,

@@ -1,3 +1,9 @@
+// Joins the three features (Jobs, CronJobs and controllers) over one source, which may be a cluster, a dump or a
+// recording.
+//
+// Their findings are linked here. If kube-controller-manager stops, every new Job is stuck without pods, and each of
+// those findings gets the stopped controller as its root cause. If the API server's watch cache is behind, that
+// explains the findings instead, and the controller isn't blamed.
 import { type Env, resolveEnv } from "../library/base/index.ts";
 import {
   Controllers,
@@ -63,8 +69,8 @@ export interface InspectOptions {
 export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs">;
 
 /**
- * Builds the reports about one source, and links their findings: a stopped controller can be the root cause of a stuck Job. Each feature
- * starts when it is first used (`useJobs` and the like), and misses earlier changes.
+ * Builds the reports for one source. Each feature starts on first use and misses any earlier changes, so a long-running
+ * caller should call `useCronJobs` and the like at startup.
  */
 export class Features implements ReportsWithLogs {
   readonly #source: ObjectSource;
@@ -121,8 +127,9 @@ export class Features implements ReportsWithLogs {
   }
 
   /**
-   * Returns the findings of objects, each linked to its root cause, which may be the API server or a controller. Metrics have only the
-   * causes among objects, because the alert rules of an earlier release would otherwise raise no alert at all.
+   * Returns the findings about objects, each linked to its root cause, which may be the API server or a controller.
+   * Metrics don't use these links and carry only causes among objects, because an earlier release's alert rules would
+   * otherwise raise no alert at all.
    */
   findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
     const server = this.#server();
@@ -142,7 +149,10 @@ export class Features implements ReportsWithLogs {
     return findings.map((finding) => (mayFollowFromControlPlane(finding) ? causes.link(finding) : finding));
   }
 
-  /** Includes the leases of namespaces that the checks do not evaluate, and leaves out what the lag of the API server explains. */
+  /**
+   * Returns the findings that blame a controller, including those about Leases outside the evaluated namespaces. Leaves
+   * out any that the API server's own lag explains.
+   */
   #findingsOfControllers(): readonly Finding[] {
     const server = this.#server();
     return [...this.useJobs().findingsOfControllers(), ...this.#findingsOfOtherLeases()].filter(
