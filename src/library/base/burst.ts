@@ -2,10 +2,15 @@ import type { Clock, Timer } from "./env.ts";
 
 /** A burst ends when nothing has happened for this long. */
 const QUIET_MS = 5_000;
-/** A burst that does not pause ends after this time. */
+/** Ends a burst that never pauses, so that a steady trickle still gets logged. */
 const MAX_BURST_MS = 60_000;
 
-/** Collects what happens at about the same time, so that one event is one log line, however many objects it affects. */
+/**
+ * Collects things that happen at about the same time, so that one incident makes one log line.
+ *
+ * If a node fails and 50 Jobs get stuck over 20 s, `onEnd` is called once with all 50, `QUIET_MS` after the last. The
+ * timer doesn't keep the process alive, so call `end` at shutdown.
+ */
 export class Burst<T> {
   readonly #clock: Clock;
   readonly #onEnd: (items: readonly T[]) => void;

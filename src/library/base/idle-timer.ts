@@ -1,6 +1,11 @@
 import type { Clock, Timer } from "./env.ts";
 
-/** Calls `onIdle` if `reset` is not called for `limitMs`. Sets a new timer only when the last one fires, because resets are frequent. */
+/**
+ * Calls `onIdle` when `reset` hasn't been called for `limitMs`, and again every `limitMs` until `reset` or `stop`.
+ *
+ * Resets are frequent, so `reset` only notes the time. When the timer fires, it checks that time and sets itself again
+ * for whatever remains.
+ */
 export class IdleTimer {
   readonly #clock: Clock;
   readonly #limitMs: number;

@@ -1,5 +1,8 @@
-// The API server quotes a whole Secret in some errors, and a webhook or a policy can quote a value in any form. So a text about a Secret
-// keeps only the phrases that are known to have no value.
+// Keeps a Secret's values out of error messages.
+//
+// The API server quotes the whole Secret in some errors, and a webhook or a policy can quote a value in any form. We
+// can't recognize values, so we do the opposite: keep the phrases that are known to be safe, and redact everything
+// else.
 import { SAFE_PHRASE } from "./secret-phrases.ts";
 
 /** The API server names no object if it cannot decode a patch. */
@@ -12,7 +15,7 @@ const DENIAL_REASON = /(?<= denied (?:the )?request): .*/s;
 
 /** Returns a text of the API server about a Secret, without anything that could be a value. */
 export function redactSecretText(text: string): string {
-  // Known phrases are at the odd positions.
+  // `SAFE_PHRASE` captures, so split() puts the known phrases at the odd indexes.
   const parts = text.replace(NO_OBJECT, "").replace(DENIAL_REASON, "?").replace(QUOTED_VALUE, "?").split(SAFE_PHRASE);
   const kept = parts.map((part, at) => (at % 2 === 1 || SEPARATOR.test(part) ? part : ` ${REDACTED} `));
   return kept.join("").trim();
@@ -35,15 +38,21 @@ const NAMES_SECRET =
 /** A policy's denial names the resource type, but a webhook's doesn't. After "Error creating", it's from an Event about a pod. */
 const DENIAL =
   /(?<!Error creating: )admission webhook \\*"[\w.-]+\\*" denied the request(?=: )|secrets \\*"[\w.-]*\\*" is forbidden: ValidatingAdmissionPolicy .*? denied request(?=: )/g;
-/** What follows the API server's text in an `ApiError`. It knows the resource type, and has already redacted a Secret. */
+/**
+ * The status that our own `ApiError` appends. Such an error knew its resource type, and is already redacted if
+ * necessary.
+ */
 const OWN_STATUS = / \([45]\d\d [A-Za-z][\w-]+\)(?=:|\)|$)/;
 
-/** Returns true if `withoutQuotedSecret` would remove the reason from this text of the API server, for lack of its request. */
+/** Whether this is an admission denial, whose reason `withoutQuotedSecret` removes because it can't see the request. */
 export function isDenial(text: string): boolean {
   return text.search(DENIAL) >= 0;
 }
 
-/** Redacts a response that another client has put into a text, if it is about a Secret or is a denial that could be. */
+/**
+ * Redacts an API response that another client has quoted in a message, if it's about a Secret, or is a denial that
+ * might be.
+ */
 export function withoutQuotedSecret(text: string): string {
   // A caller without a type checker can pass any value.
   return typeof text === "string" ? withoutDenialReason(withoutSecretResponse(text)) : text;

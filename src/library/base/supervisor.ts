@@ -1,6 +1,9 @@
 import { isAbort } from "./errors.ts";
 
-/** Runs tasks together. If one fails, the signal of the others aborts. */
+/**
+ * Runs tasks as a group, like Go's errgroup. If one fails, the others' signal aborts, and `ended` rejects with its
+ * error.
+ */
 export class Supervisor {
   /** Aborts with the given signal, or when a task fails. */
   readonly signal: AbortSignal;
@@ -16,7 +19,10 @@ export class Supervisor {
     return this.#failure.signal;
   }
 
-  /** A task may end early. It does not fail by rejecting with an `AbortError` or the signal's reason after the abort. */
+  /**
+   * Starts a task, which may finish early without stopping the others. Once the signal has aborted, rejecting with its
+   * reason or an `AbortError` doesn't count as a failure.
+   */
   start(task: (signal: AbortSignal) => Promise<unknown>): void {
     const { signal } = this;
     const run = async (): Promise<void> => {

@@ -1,10 +1,13 @@
 import { setImmediate } from "node:timers/promises";
 import type { Clock } from "./env.ts";
 
-/** One turn of the event loop may contain the slices of several tasks, and a garbage collection. */
+/** Kept short, because one turn of the event loop may run slices of several tasks, plus a garbage collection. */
 const SLICE_MS = 4;
 
-/** Divides long work, so that it does not block the event loop. Short work takes a single slice. */
+/**
+ * Splits long work into slices, so that it doesn't block the event loop. Call `yieldIfOver` between steps, such as
+ * after rendering each metric family. Work that fits into one slice never yields.
+ */
 export class TimeSlices {
   readonly #clock: Clock;
   #startedAt: number;

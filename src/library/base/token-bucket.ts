@@ -2,7 +2,7 @@
 export class TokenBucket {
   readonly #tokenMs: number;
   readonly #burst: number;
-  /** Each token that is taken moves this time forward by `#tokenMs`. */
+  /** When the bucket will be full again, which is all the state that we need. Taking a token adds `#tokenMs` to it. */
   #fullAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(tokenMs: number, burst: number) {
@@ -10,7 +10,7 @@ export class TokenBucket {
     this.#burst = burst;
   }
 
-  /** Takes the next token, even if it does not exist yet. Returns the milliseconds until it does. */
+  /** Takes the next token, on credit if the bucket is empty. Returns how many milliseconds to wait before using it. */
   reserve(now: number): number {
     this.#fullAt = Math.max(this.#fullAt, now) + this.#tokenMs;
     return Math.max(this.#fullAt - this.#burst * this.#tokenMs - now, 0);

@@ -1,3 +1,7 @@
+// Compares a cache with a list from the API server. It returns facts, and audit.ts decides what to do about them.
+//
+// Suppose that the cache is at version 100, and has a Job at version 80. If the list has that Job at 105, its event may
+// still be on the way. If the list has it at 90, the watch has already passed that point, so the event is lost.
 import { pause } from "../base/index.ts";
 import {
   compareVersions,
@@ -11,7 +15,7 @@ import {
 } from "../kube/index.ts";
 import type { ListSource } from "./list.ts";
 
-/** Spreads the pages of a large list. */
+/** The pause between the pages of a large list, which spreads out the load on the API server. */
 const PAGE_PAUSE_MS = 200;
 
 /** What a cache holds. It has all changes up to `version`, and no later one. */

@@ -22,7 +22,9 @@ export class IndexedObjects<T extends KubeObject> {
   readonly index: Index<T>;
   readonly #onError: IndexFailed | undefined;
   readonly #objects: Map<string, Set<DeepReadonly<T>>> = new Map();
-  /** So that removing an object does not depend on the user's function. */
+  /**
+   * The values under which each object was filed, so that we can remove it without calling the user's function again.
+   */
   readonly #values: Map<DeepReadonly<T>, readonly string[]> = new Map();
 
   constructor(index: Index<T>, objects: Iterable<DeepReadonly<T>>, onError: IndexFailed | undefined) {

@@ -1,3 +1,8 @@
+// Assembles a cache from its parts. The Reflector lists and watches, the DeltaQueue applies the results to the Store in
+// order, and EventHandlers tells the listeners.
+//
+// When a Job changes, its event passes through them in that order, so a handler that reads the cache already finds the
+// change there. Resyncs and newly added handlers go through the same queue, which keeps them in order with the events.
 import {
   type BackoffOptions,
   type Env,
@@ -132,7 +137,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       clock: env.clock,
     });
     this.#relayed = (options.client as Partial<RelayingClient>).relayedWatches?.(resource);
-    // Behind another reflector, this one would count and log each failure and each list again.
+    // If we follow another reflector, it has already counted and logged each failure and each list.
     const ownEnv = this.#relayed?.relist ? { ...env, meter: noopMeter, log: noopLog } : env;
     this.#reflector = new Reflector({
       ...options,

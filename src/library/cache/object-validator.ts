@@ -12,7 +12,7 @@ import {
 import { withCurrentType } from "./deprecated.ts";
 import type { CacheCounters, Defect } from "./metrics.ts";
 
-/** Further defects are counted and not logged. */
+/** Bounds the memory for defects that were already logged, which is never cleared. Further ones are only counted. */
 const MAX_LOGGED_DEFECTS = 1_000;
 
 /** Metadata that a transform must keep. */
@@ -26,8 +26,11 @@ export interface ObjectValidatorOptions<T extends KubeObject> {
 }
 
 /**
- * Validates and transforms each object before it enters the cache. A defect is counted, logged once and does not affect other
- * objects. The API client has already counted and logged objects that could not be decoded.
+ * Validates and transforms each object before it enters the cache.
+ *
+ * If the user's transform throws on one Job, that Job is cached with only its metadata and marked as undecodable, so it
+ * neither looks deleted nor holds up other objects. Each defect is counted every time, but logged only once. The API
+ * client has already counted and logged the objects that it couldn't decode.
  */
 export class ObjectValidator<T extends KubeObject> {
   readonly #options: ObjectValidatorOptions<T>;
@@ -46,11 +49,11 @@ export class ObjectValidator<T extends KubeObject> {
     }
     if (!event.object || (event.type === "UNDECODABLE" && !event.change)) return undefined;
     this.#checkVersion(event.object.metadata.resourceVersion);
-    // A client that a user wrote does not mark the object.
+    // A custom client may not have marked the object as undecodable.
     if (event.type === "UNDECODABLE") return { ...event, object: asUndecodable(event.object) };
     if (!this.#options.transform || event.undecoded) return event;
     try {
-      return { type: event.type, object: transformed(event.object, this.#options.transform) };
+      return { type: event.type, object: applyTransform(event.object, this.#options.transform) };
     } catch (thrown) {
       const { metadata } = event.object;
       const [key, why] = [keyOf(metadata), messageOf(thrown)];
@@ -76,8 +79,8 @@ export class ObjectValidator<T extends KubeObject> {
   }
 }
 
-/** Throws `BAD_RESULT` if the user's function returns something else than the object, for example a promise. */
-function transformed<T extends KubeObject>(
+/** Throws `BAD_RESULT` if the user's function returns anything but the object, such as a promise. */
+function applyTransform<T extends KubeObject>(
   object: DeepReadonly<T>,
   transform: (object: DeepReadonly<T>) => DeepReadonly<T>,
 ): DeepReadonly<T> {

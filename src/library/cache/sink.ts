@@ -1,3 +1,7 @@
+// Connects a reflector to its cache.
+//
+// A list is collected in a draft, while readers still see the old contents. If its third page fails, the draft is
+// simply dropped. Only a complete list replaces the cache.
 import { type DeepReadonly, isUndecodable, type KubeObject, type WatchEvent } from "../kube/index.ts";
 import type { DeltaQueue } from "./delta-queue.ts";
 import { isSameData } from "./same-data.ts";
@@ -6,7 +10,7 @@ import type { WatchSource } from "./watch-evidence.ts";
 
 /** Receives what a reflector reads. The reflector keeps no objects, and reads no more until each promise has resolved (backpressure). */
 export interface Sink<T extends KubeObject> {
-  /** Called right before each list. One that fails is never committed. */
+  /** Starts a draft, right before each list. If the list fails, its draft is never committed. */
   draft(): Draft<T>;
   /** Receives the changes and bookmarks after a list. Each change has an object. */
   push(events: readonly WatchEvent<T>[]): Promise<void> | undefined;
@@ -20,7 +24,7 @@ export interface Sink<T extends KubeObject> {
 export interface Draft<T extends KubeObject> {
   /** A page has only additions, of which undecodable ones may lack their object. A WatchList may also have changes and bookmarks. */
   add(events: readonly WatchEvent<T>[]): void;
-  /** The list is complete. `rewind`: it is older than what came before. */
+  /** Ends a complete list. `rewind` means that its version is older than an earlier one, as after an etcd restore. */
   commit(version: string, rewind: boolean): Promise<void>;
 }
 
@@ -31,7 +35,7 @@ export function cacheSink<T extends KubeObject>(
   relayed?: WatchSource,
 ): Sink<T> {
   let rewinds = relayed?.rewinds?.();
-  // An informer keeps the objects that it relays, so the cache shares those.
+  // The informer that we follow keeps its objects in memory anyway, so share those instead of our older copies.
   const toKeep = (listed: DeepReadonly<T>): DeepReadonly<T> => (relayed ? listed : cachedIfEqual(listed, store));
   return {
     draft() {
@@ -68,11 +72,11 @@ function apply<T extends KubeObject>(
   else draft.put(toKeep(event.object));
 }
 
-/** The store and its draft share the unchanged objects, or a relist would need the memory of two caches. */
+/** Reuses the cached object if it hasn't changed. Otherwise a relist would need enough memory for two caches. */
 function cachedIfEqual<T extends KubeObject>(listed: DeepReadonly<T>, store: Store<T>): DeepReadonly<T> {
   const cached = store.peek(listed.metadata);
   if (!cached || isUndecodable(cached)) return listed;
   if (cached.metadata.resourceVersion !== listed.metadata.resourceVersion) return listed;
-  // After a restore of etcd, another state can have the same resourceVersion.
+  // After an etcd restore, the same resourceVersion can have different contents.
   return isSameData(cached, listed) ? cached : listed;
 }

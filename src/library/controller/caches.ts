@@ -23,7 +23,7 @@ export interface CachedResource {
   readonly scope: Scope;
   /** `batch/jobs`, or `/pods` for the core group. */
   readonly groupResource: string;
-  /** Several controllers can share it. */
+  /** The informer, which other controllers may share. */
   readonly cache: Informer;
   readonly matchesSelector: LabelMatcher;
 }
@@ -49,7 +49,7 @@ export function groupResourceOf({ group, resource }: Pick<Resource, "group" | "r
   return `${group}/${resource}`;
 }
 
-/** The caches of one controller. */
+/** A controller's caches, one per resource type, however often the type appears in `for`, `owns` and `watches`. */
 export class ControllerCaches {
   readonly #controller: string;
   readonly #byGroupResource: Map<string, CachedResource> = new Map();
@@ -109,13 +109,17 @@ export class ControllerCaches {
     return this.get(resource)?.cache.lister.get(keyOf(ref))?.metadata;
   }
 
-  /** Whether a written object will appear in a cache. One outside the scope never does. */
+  /**
+   * Whether a write to this object will show up in a cache. If a controller caches only Jobs with `app=backup` and
+   * creates one without that label, waiting for it would never end. An object that is already cached counts even if its
+   * labels no longer match, because its removal will arrive as an event.
+   */
   willContain(resource: Resource, metadata: DeepReadonly<ObjectMeta>): boolean {
     const cached = this.get(resource);
     if (!cached) return false;
     const { namespace, fieldSelector = "" } = cached.scope;
     if (namespace && namespace !== metadata.namespace) return false;
-    // Unlike other fields, the name never changes.
+    // Of the field selectors, we evaluate only the name, because it's the one that never changes.
     const names = parseFieldSelector(fieldSelector).filter(({ path }) => path === "metadata.name");
     if (names.some(({ op, value }) => (value === metadata.name) !== (op === "="))) return false;
     return cached.matchesSelector(metadata.labels) || this.metadataOf(resource, metadata) !== undefined;

@@ -1,3 +1,9 @@
+// The lifecycle behind a Manager: start the caches, wait for the lease, run the controllers, and shut down in order.
+//
+// With leader election, a replica goes from `syncing` to `standby`. When the leader dies, it takes the lease and is
+// `catching-up` until its caches have the old leader's writes, because otherwise it might create a Job a second time.
+// It is then `running` until the stop signal, `draining` while reconciles finish, and finally `stopped`. A group runs
+// only once, so it never returns to an earlier state.
 import { requireFieldManager } from "./field-manager.ts";
 import {
   type BackoffOptions,
@@ -111,7 +117,7 @@ export interface ControllerGroupStatus {
 /** What code outside a reconcile can use. */
 type SharedAccess = Pick<SweepContext, "cached" | "caughtUp" | "write">;
 
-/** Controllers that start and stop together. */
+/** What the controllers that start and stop together share, such as those that run while we hold the lease. */
 interface Term {
   readonly env: Env;
   readonly tasks: Supervisor;
@@ -150,9 +156,9 @@ export class ControllerGroup {
   readonly #controllers: ManagedController[] = [];
   readonly #running: RunningController[] = [];
   readonly #runnables: Runnables = new Runnables();
-  /** Those that run without the lease. Empty if there is no election. */
+  /** The background tasks that run without the lease. Empty if there is no election. */
   readonly #unelectedRunnables: Runnables = new Runnables();
-  /** Runs a controller that is added later. */
+  /** Starts a controller that is added after `run`. Undefined before then. */
   #runAdded: ((controller: ManagedController) => void) | undefined;
   #informers: InformerSet | undefined;
   #access: SharedAccess | undefined;
@@ -292,7 +298,7 @@ export class ControllerGroup {
       const running = attach(controller);
       tasks.start((signal) => running.run(signal));
     };
-    // Must come before the caches are listed.
+    // Read the lease before the first list. The class comment explains why that can spare a new leader the catch-up.
     if (leadership) await leadership.elector.observe(stop);
     const stopCaches = new AbortController();
     const caches = informers.run({ signal: stopCaches.signal });
@@ -361,7 +367,10 @@ export class ControllerGroup {
     return this.#runTerm(controllers, this.#runnables, term, () => (this.#state = "draining"));
   }
 
-  /** Lasts until the stop or a failure, even if there is nothing to run yet. */
+  /**
+   * Runs the controllers until the stop signal or a failure, and then drains them. Keeps running even if there are
+   * none, because some may be added later.
+   */
   async #runTerm(
     controllers: readonly RunningController[],
     runnables: Runnables,

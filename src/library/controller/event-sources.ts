@@ -1,3 +1,10 @@
+// Turns cache events into keys in a controller's work queue.
+//
+// Suppose that a controller reconciles Backups and owns Jobs. A Backup event enqueues that Backup, and a Job event
+// enqueues the Job's owner. An event from `watches` enqueues whatever its `map` returns. `select` and predicates may
+// filter events out, and if one of the user's functions throws, we log it and carry on with the next event.
+//
+// Keys from the first list and from resyncs get a low priority, so that they don't delay real changes.
 import { callHandler, type Env, errorFields, immediateResult } from "../base/index.ts";
 import { handlerErrors, type HandlerRegistration, type InformerEvent } from "../cache/index.ts";
 import {
@@ -30,7 +37,10 @@ export interface EventSourcesOptions {
   >;
   /** If set, keys of other namespaces belong to other partitions. */
   readonly namespace: string | undefined;
-  /** The sources of the key's partition, if it has started. Otherwise, its start will enqueue all of its objects. */
+  /**
+   * Returns the sources of the key's partition, or undefined if it hasn't started. Starting enqueues all of its objects
+   * anyway.
+   */
   readonly sourcesOf: (key: string) => EventSources | undefined;
   readonly caches: ControllerCaches;
   readonly queue: PriorityQueue;
@@ -52,13 +62,16 @@ interface CachedSource {
 
 /** Enqueues keys for the events of a controller's caches. */
 export class EventSources {
-  /** Monotonic time at which a first list last enqueued a key. */
+  /** When a cache's first list last enqueued a key, in monotonic time. */
   listedAt: number = Number.NEGATIVE_INFINITY;
   readonly #sources: EventSourcesOptions;
   readonly #resource: Resource;
   readonly #mapContext: Pick<ReconcileContext, "cached">;
   #objects = 0;
-  /** Events of lists and resyncs, which cover all objects alike. */
+  /**
+   * Counts list and resync events, and how many of them matched `select`. These cover all objects evenly, so they make
+   * a fair sample. The counts are never reset.
+   */
   readonly #sampled: { all: number; selected: number } = { all: 0, selected: 0 };
 
   constructor(sources: EventSourcesOptions) {
@@ -95,7 +108,7 @@ export class EventSources {
     ];
   }
 
-  /** Returns the handler that calls `onWatchEvent`. It allocates nothing per event. */
+  /** Returns the handler that passes events to `onWatchEvent`. It reuses one closure, to avoid allocating per event. */
   #handOver(resource: Resource, isOwn: boolean): (event: InformerEvent<KubeObject>) => void {
     const { options } = this.#sources;
     let current: InformerEvent<KubeObject>;
@@ -107,14 +120,15 @@ export class EventSources {
     };
   }
 
-  /** An event of the resource type that the controller reconciles. */
+  /** Handles an event for the type that the controller reconciles. */
   #ownEvent(source: CachedSource, event: InformerEvent<KubeObject>): void {
     const { gate, ownChanges } = this.#sources;
     const key = keyOf(event.object.metadata);
     const { uid } = event.object.metadata;
     if (event.type === "delete") gate.clear(key, uid);
     if (event.type === "update" && event.old.metadata.uid !== uid) gate.clear(key, event.old.metadata.uid);
-    // `onDeleted` must always run, and the controller forgets the object then.
+    // Deletions bypass `select`, because `onDeleted` must always run, and that's when the controller forgets the
+    // object.
     const isSelected = event.type === "delete" || statesOf(event).some((object) => this.#matches(object));
     if (isSelected && this.#passesOwn(source, event))
       ownChanges.filter(key, event, () => this.#enqueue(key, this.#resource, event, true));
@@ -124,13 +138,16 @@ export class EventSources {
     if (isSelected) this.#sampled.selected += 1;
   }
 
-  /** An object that starts or stops to match `select`, or that can be decoded again, is reconciled regardless of the predicate. */
+  /** Applies the predicate, except to an object that starts or stops matching `select`, or becomes decodable again. */
   #passesOwn(source: CachedSource, event: InformerEvent<KubeObject>): boolean {
     if (this.#passes(source, event)) return true;
     return statesOf(event).some((object) => isUndecodable(object) || !this.#matches(object));
   }
 
-  /** Enqueues the owner of the object, and the previous one if it changed. A resync of the owners' own type already covers them. */
+  /**
+   * Enqueues the object's owner, and its previous owner if that changed. Ignores resyncs, because the owners have their
+   * own.
+   */
   #ownedEvent(source: CachedSource, event: InformerEvent<KubeObject>): void {
     if (event.cause === "resync") return;
     const { onOwnedChange } = this.#sources.options;
@@ -140,7 +157,7 @@ export class EventSources {
     for (const owner of owners) {
       if (owner === undefined) continue;
       const passes = owners.size > 1 || this.#passes(source, event);
-      // Reconciles start only after this handler has returned.
+      // It's safe to enqueue before calling `onOwnedChange`, because no reconcile starts until this handler returns.
       if (passes && this.#selects(owner)) this.#enqueue(owner, resource, event);
       callHandler(
         () => onOwnedChange?.({ resource, owner, event }),
@@ -175,7 +192,9 @@ export class EventSources {
     for (const key of new Set(keys)) if (this.#partitionSelects(key)) this.#enqueue(key, resource, event);
   }
 
-  /** `map` may return a key of another partition, which has the object in its cache. */
+  /**
+   * Like `#selects`, but `map` may return a key in another namespace, and only that partition has the object cached.
+   */
   #partitionSelects(key: string): boolean {
     const { namespace, sourcesOf } = this.#sources;
     if (namespace === undefined || refOf(key).namespace === namespace) return this.#selects(key);
@@ -183,11 +202,12 @@ export class EventSources {
     return other !== undefined && other.#selects(key);
   }
 
-  /** True if the user's function throws, because an unnecessary reconcile is harmless. */
+  /** Applies the source's predicate. If it throws, the event passes, because an unnecessary reconcile is harmless. */
   #passes({ cached, options }: CachedSource, event: InformerEvent<KubeObject>): boolean {
     if (!options.predicate || event.type !== "update" || event.cause === "resync") return true;
     const { object, old } = event;
-    // A relist reports a recreated object as an update. And a finalizer would never be removed if the deletion went unnoticed.
+    // Two changes bypass the predicate: a recreated object, which a relist reports as an update, and the start of a
+    // deletion, because the finalizer would otherwise never be removed.
     const { uid, deletionTimestamp } = object.metadata;
     if (uid !== old.metadata.uid || deletionTimestamp !== old.metadata.deletionTimestamp) return true;
     try {
@@ -206,7 +226,7 @@ export class EventSources {
     return !object || this.#matches(object);
   }
 
-  /** False if the user's function throws. */
+  /** Whether the object matches `select`. False if `select` throws. */
   #matches(object: DeepReadonly<KubeObject>): boolean {
     const { select } = this.#sources.options;
     try {
@@ -230,7 +250,7 @@ export class EventSources {
     });
   }
 
-  /** Undefined if the owner is not cached yet. Its own event will enqueue it. */
+  /** Returns the key of the object's owner. Undefined if the owner isn't cached yet: its own event will enqueue it. */
   #ownerKey(object: DeepReadonly<KubeObject>): string | undefined {
     const { lister } = this.#sources.caches.require(this.#resource).cache;
     const owner = resolveController(object, { resource: this.#resource, lister });
@@ -240,7 +260,7 @@ export class EventSources {
   #enqueue(key: string, resource: Resource, event: InformerEvent<KubeObject>, isOfKey = false): void {
     const { queue, triggerLinks, origins, writeLoops, env } = this.#sources;
     if (event.cause !== "resync") triggerLinks?.add(key, resource, event);
-    const { type, priority } = triggerOf(event);
+    const { type, priority } = classifyEvent(event);
     if (priority !== LOW_PRIORITY) {
       origins.enqueued(key, resource, event, isOfKey);
       writeLoops.enqueued(key, event.object);
@@ -255,7 +275,7 @@ function statesOf(event: InformerEvent<KubeObject>): readonly DeepReadonly<KubeO
   return event.type === "update" ? [event.object, event.old] : [event.object];
 }
 
-function triggerOf({ type, cause }: InformerEvent<KubeObject>): { type: TriggerType; priority: number } {
+function classifyEvent({ type, cause }: InformerEvent<KubeObject>): { type: TriggerType; priority: number } {
   if (cause === "resync") return { type: "resync", priority: LOW_PRIORITY };
   if (cause === "relist") return { type: "relist", priority: 0 };
   return { type, priority: cause === "list" ? LOW_PRIORITY : 0 };

@@ -45,7 +45,10 @@ export class Partition {
   readonly runner: ReconcileRunner;
   readonly sweeper: Sweeper | undefined;
   readonly #enqueue: PartitionOptions["enqueue"];
-  /** Keys that were enqueued before the start. Until the cache has synced, their objects would look deleted. */
+  /**
+   * Keys that were enqueued by hand before the start. We hold them until then, because their objects would look deleted
+   * to a cache that hasn't synced.
+   */
   readonly #early: Set<string> = new Set();
   #registrations: readonly HandlerRegistration[] | undefined;
 
@@ -115,7 +118,10 @@ export class Partition {
     else this.#early.add(key);
   }
 
-  /** Enqueues keys from the moment that the caches are ready. Returns false if `stop` aborts first. */
+  /**
+   * Waits until the caches have synced, and caught up if we're a new leader, and then starts enqueuing keys. Returns
+   * false if `stop` aborts first.
+   */
   async start(stop: AbortSignal, catchUp: CatchUp | undefined): Promise<boolean> {
     try {
       if (!this.hasSynced) await this.whenSynced(stop);

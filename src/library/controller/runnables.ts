@@ -10,13 +10,15 @@ export interface Runnable {
   run(options: { readonly signal: AbortSignal }): Promise<void>;
 }
 
-/** The runnables that start and stop together. */
+/**
+ * Background tasks that start and stop together. Those added before `start` wait for it, and later ones start at once.
+ */
 export class Runnables {
   readonly #waiting: Runnable[] = [];
   readonly #running: Set<Runnable> = new Set();
   #supervisor: Supervisor | undefined;
 
-  /** Names of those that have started and not ended. */
+  /** Returns the names of the tasks that are still running. */
   running(): readonly string[] {
     return Array.from(this.#running, ({ name }) => name);
   }
@@ -40,7 +42,7 @@ export class Runnables {
   }
 }
 
-/** Throws `BAD_MANAGER` for what only plain JavaScript can pass. */
+/** Throws `BAD_MANAGER` if the value isn't a Runnable, which can happen in plain JavaScript. */
 export function requireRunnable(runnable: Runnable): void {
   if (typeof runnable?.run === "function" && typeof runnable.name === "string" && runnable.name !== "") return;
   const problem = `cannot add ${messageOf(runnable?.name || "a value without a name")} to the Manager`;

@@ -1,3 +1,9 @@
+// Puts our metrics into an application's own prom-client registry, without ever breaking the application's metrics.
+//
+// Suppose that the application merges its registries at startup, before a controller has used `workqueue_depth`. A
+// merge copies only what exists, so we register a placeholder early, under a prefixed name. If we use the family first,
+// it takes its real name. If the application registers that name first, its metric wins, and we log a warning when we
+// use ours. There is one meter per registry, and it lasts as long as the registry does.
 import { isAsyncFunction } from "node:util/types";
 import {
   Burst,
@@ -31,7 +37,7 @@ interface Entry {
   reset(): void;
 }
 
-/** Starts the name of an entry that leaves its real name to the application. */
+/** The prefix for a placeholder's name, which leaves the real name free for the application. */
 const RESERVED = "stalewatch_reserved_";
 
 const NO_REGISTRY: ApplicationRegistry = { registerMetric() {}, getSingleMetric() {} };
@@ -42,7 +48,7 @@ const meters: WeakMap<ApplicationRegistry, ApplicationMeter> = new WeakMap();
 export class ApplicationMeter extends RegistryMeter {
   readonly #registry: ApplicationRegistry;
   readonly #conflicts: Burst<string>;
-  /** The entries that the registry does not have under their real name, by that name. */
+  /** The placeholders, by their real name. One is removed when its family is registered under that name. */
   readonly #reserved: Map<string, Entry> = new Map();
   readonly #used: Set<string> = new Set();
   /** A scrape reads all families at once, so they share one update. */
@@ -55,11 +61,14 @@ export class ApplicationMeter extends RegistryMeter {
       const remedy = "remove or rename your own metrics with these names";
       log.warn("Skipping metrics that the registry has already", { metrics, remedy });
     });
-    // The dashboards find clusters and processes by it.
+    // The dashboards use this metric to find clusters and processes.
     this.gauge(buildInfo).labels({ version, node_version: process.version }).set(1);
   }
 
-  /** Returns the meter that all controllers with this registry share, or all without one. A registry that is too old gets no metrics. */
+  /**
+   * Returns the meter that all controllers with this registry share. Those without a registry share one too. If the
+   * registry is too old, we log an error and leave it alone.
+   */
   static of(given: ApplicationRegistry | undefined, env: Pick<Env, "clock" | "log">): ApplicationMeter {
     const registry = given ?? NO_REGISTRY;
     return getOrCreate(meters, registry, () => {
@@ -99,7 +108,8 @@ export class ApplicationMeter extends RegistryMeter {
     if (this.#used.has(name) || this.#reserved.has(name)) return;
     if (!this.#registry.removeSingleMetric || this.#isTaken(name)) return void this[type](definition);
     super[type](definition);
-    // A registry files an entry under the name that it has at that moment. So a merged one has it under its real name.
+    // A registry files an entry under the name that it has when it's registered. So this registry files it under the
+    // prefixed name, and a later merge under the real one.
     const entry = this.#entryOf(definition);
     this.#reserved.set(name, entry);
     entry.name = RESERVED + name;
@@ -158,9 +168,12 @@ export class ApplicationMeter extends RegistryMeter {
   }
 }
 
-/** An older registry would fail on the promises of our metrics in each scrape, and lose those of the application too. */
+/**
+ * Detects prom-client before 13. It can't handle our async metrics, so every scrape would fail, including the
+ * application's own metrics.
+ */
 function isSynchronous(registry: ApplicationRegistry & { metrics?: () => unknown }): boolean {
-  // A call runs the collectors of the application, so it is the last resort.
+  // Calling `metrics()` runs the application's collectors, so only do that if the function's type doesn't tell us.
   const text = isAsyncFunction(registry.metrics) ? undefined : registry.metrics?.();
   if (text instanceof Promise) text.catch(() => {}); // the application sees that error in its own scrapes
   return typeof text === "string";

@@ -11,8 +11,10 @@ export interface AttachedRegistry {
 const TIMEOUT_MS = 5_000;
 
 /**
- * The registries that users attach. All have the same format. If one fails,
- * times out or repeats a family, only its own samples are missing, and the problem is logged once.
+ * The registries that users attach to our /metrics endpoint, which must all use the same format.
+ *
+ * One bad registry mustn't cost the whole scrape. If it throws, times out or repeats a family, we leave out only the
+ * affected samples, and log each distinct problem once.
  */
 export class AttachedRegistries {
   readonly #registries: { registry: AttachedRegistry; report: (problem: string) => void }[] = [];
@@ -72,7 +74,7 @@ export class AttachedRegistries {
   }
 }
 
-/** Every Prometheus client for Node.js has these, with the same values. */
+/** Every Node.js Prometheus client exports these with the same values, so a duplicate isn't worth a warning. */
 const PROCESS_METRIC = /^(process|nodejs)_/;
 
 /**

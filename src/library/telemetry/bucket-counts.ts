@@ -9,8 +9,9 @@ interface Counts {
 }
 
 /**
- * The values of a histogram. prom-client looks up the labels and the bucket by text for each observation, which would be most of the
- * telemetry of a reconcile.
+ * Holds a histogram's values in place of prom-client, which looks up the labels and the bucket by string for each
+ * observation. That would be most of a reconcile's telemetry cost. At scrape time, prom-client still produces the
+ * samples, and `fill` replaces their values with ours.
  */
 export class BucketCounts {
   readonly #labelNames: readonly string[];
@@ -40,7 +41,7 @@ export class BucketCounts {
     this.#series.delete(this.#keyOf(labels));
   }
 
-  /** Sets the value of a bucket, the sum or the count of a series. */
+  /** Returns a bucket, sum or count sample with our value in place of prom-client's. */
   fill(sample: SampleValue): SampleValue {
     const counts = this.#series.get(this.#keyOf(sample.labels));
     if (!counts) return sample;

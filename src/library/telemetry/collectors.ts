@@ -7,7 +7,7 @@ const REPEAT_AFTER_MS = 600_000;
 /** An entry of `/api/v1/collectors`. */
 export interface CollectorStatus {
   readonly name: string;
-  /** In a row, up to the last one. */
+  /** How many scrapes in a row have failed, up to the latest. */
   readonly failedScrapes: number;
   readonly problem: string | null;
 }
@@ -16,13 +16,15 @@ interface NamedCollector {
   status: CollectorStatus;
   /** Several controllers or caches share a name. */
   readonly updates: Set<() => void>;
-  /** Monotonic time. Undefined unless it has failed in the last scrape. */
+  /** When we last logged its failure, in monotonic time. A successful scrape clears it. */
   loggedAt: number | undefined;
 }
 
 /**
- * The functions that update gauges before a scrape. If one throws, its series keep their last values, so that no alert resolves without a
- * fix, and `stalewatch_scrape_collector_success` says that they are old.
+ * Runs the functions that update gauges before a scrape.
+ *
+ * If the one for Job alerts throws, its series keep their last values, so that no alert resolves without a fix.
+ * `stalewatch_scrape_collector_success` then shows that they are outdated, until a scrape succeeds again.
  */
 export class Collectors {
   readonly #env: Pick<Env, "clock" | "log" | "meter">;
@@ -32,7 +34,10 @@ export class Collectors {
     this.#env = env;
   }
 
-  /** Returns a function that removes it. */
+  /**
+   * Adds an update under a collector's name, and returns a function that removes it. The collector ends with its last
+   * update.
+   */
   add(name: string, update: () => void): () => void {
     const families = [collectorSuccess, collectorDuration].map((metric) => this.#env.meter.gauge(metric));
     const { updates } = getOrCreate(this.#byName, name, () => ({
@@ -53,7 +58,7 @@ export class Collectors {
     return Array.from(this.#byName.values(), ({ status }) => status);
   }
 
-  /** Runs one update for each step, so that the caller can let the event loop turn between them. */
+  /** Yields after each update, so that the caller can give the event loop a turn. */
   *run(): Generator<void> {
     const { clock } = this.#env;
     for (const [name, collector] of this.#byName) {

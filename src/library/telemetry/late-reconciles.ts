@@ -4,8 +4,11 @@ const LATE_MS = 1_000;
 const SAMPLE_EVERY_MS = 60_000;
 
 /**
- * Decides which reconciles that changed nothing are exported for their wait. A first list, a resync or a loop of `enqueue` can make
- * all objects wait. One per controller and minute represents them.
+ * Decides whether a reconcile that changed nothing is still worth a trace because it waited for `LATE_MS` or more.
+ *
+ * A change that waited always is. But a resync of 10,000 objects can make nearly all of them wait, and their traces
+ * would all say the same. So for first lists, resyncs and loops of `enqueue`, we keep one per controller every
+ * `SAMPLE_EVERY_MS`.
  */
 export class LateReconciles {
   readonly #sampledAt: Map<unknown, number> = new Map();
@@ -21,7 +24,10 @@ export class LateReconciles {
   }
 }
 
-/** The sidecar also calls `enqueue` for the objects of a first list, which raises their priority. */
+/**
+ * Whether all triggers are of a kind that covers many objects at once. An `add` is from a first list if it has a low
+ * priority, or if it comes with `manual`: the sidecar enqueues listed objects by hand, which raises their priority.
+ */
 function comesInBulk(attributes: Attributes): boolean {
   const triggers = [attributes["stalewatch.triggers"]].flat();
   const mayBeListed = Number(attributes["stalewatch.queue.priority"]) < 0 || triggers.includes("manual");

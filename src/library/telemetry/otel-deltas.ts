@@ -6,7 +6,10 @@ import {
   type MetricData,
 } from "@opentelemetry/sdk-metrics";
 
-/** Converts cumulative counters and histograms to their increase since the last export. */
+/**
+ * Converts cumulative counters and histograms to their increase since the last export, for backends that want deltas. A
+ * counter that goes from 10 to 14 is exported as 4. If it then drops to 3, it has restarted, and is exported as 3.
+ */
 export class Deltas {
   readonly #counters: Increases<number> = new Increases((now, before) => (now < before ? now : now - before));
   readonly #histograms: Increases<Histogram> = new Increases(histogramIncrease);
@@ -27,13 +30,15 @@ export class Deltas {
   }
 }
 
-/** Remembers the points of one export, so a series that was removed takes no memory. */
+/**
+ * Remembers only the previous export's points, so a series that has been removed is forgotten after one more export.
+ */
 class Increases<V> {
   readonly #increase: (now: V, before: V) => V;
   #before: ReadonlyMap<string, DataPoint<V>> = new Map();
   #now: Map<string, DataPoint<V>> = new Map();
 
-  /** If a value has fallen, its series has started again, and `increase` returns the whole value. */
+  /** `increase` must return the whole value if it has dropped, because the series has then restarted. */
   constructor(increase: (now: V, before: V) => V) {
     this.#increase = increase;
   }

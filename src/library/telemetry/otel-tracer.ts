@@ -32,17 +32,21 @@ const SUPPRESS_TRACING = createContextKey("OpenTelemetry SDK Context Key SUPPRES
 /** A reconcile that takes longer is exported even if it changed nothing. */
 const SLOW_MS = 1_000;
 
-/** Maximum number of ended children that wait for their root. If there are more, all are exported, so that memory stays bounded. */
+/** How many ended children may wait for their root. Beyond that, we export the whole trace, to keep memory bounded. */
 const MAX_HELD = 256;
 
-/** A larger difference between the two clocks means that the machine's time was changed. */
+/**
+ * If the wall clock and the monotonic clock drift further apart than this, we assume that the system time was changed.
+ */
 const CLOCK_STEP_MS = 20;
 
 /**
- * Records spans with the OpenTelemetry API and works with any SDK.
+ * Records spans through the OpenTelemetry API, so it works with any SDK.
  *
- * Most reconciles change nothing. Without `keepNoop`, they are not exported unless they are slow, late or fail. An SDK exports a span when it ends, so
- * the tracer holds ended children until their root ends, and then ends all of them with their own times, or none.
+ * Most reconciles change nothing, and unless `keepNoop` is set, we export those only if they are slow, late or fail. We
+ * don't know that until the reconcile ends, but an SDK exports each span as soon as it ends. So when a child such as a
+ * live read finishes, we only note the time. Once the root ends, we either end all the children with their noted times,
+ * or drop the trace by ending none of them.
  */
 export class OtelTracer implements Tracer {
   readonly enabled = true;
@@ -120,7 +124,7 @@ class SpanTree {
 
   childEnded(otel: OtelSpan, startTime: number, givenEndTime: number): void {
     if (this.#dropped) return;
-    // A child that starts before the root is a wait. Its times are less precise, and must not reach into the root.
+    // A child that starts before the root is a wait. Its times are less precise, so keep it from overlapping the root.
     const endTime = startTime < this.#startTime ? Math.min(givenEndTime, this.#startTime) : givenEndTime;
     this.#waitedMs = Math.max(this.#waitedMs, this.#startTime - startTime);
     this.#lastEndTime = Math.max(this.#lastEndTime, endTime);
@@ -188,7 +192,7 @@ class RecordedSpan implements Span {
     if (!this.#ended && typeof this.otel.addLink === "function") this.otel.addLink(otelLink(context));
   }
 
-  /** Also if the span is not sampled, so that the application's spans are dropped with it. */
+  /** Activates the span even if it isn't sampled, so that the application's child spans are dropped along with it. */
   activate<T>(run: () => Promise<T>): Promise<T> {
     return contexts.with(trace.setSpan(contexts.active(), this.otel), run);
   }
@@ -197,7 +201,7 @@ class RecordedSpan implements Span {
     if (this.#ended) return;
     this.otel.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(spanError(error)) });
     this.otel.setAttribute("error.type", error instanceof Error ? error.name : typeof error);
-    // A missing object is often expected. Otherwise, the root fails too.
+    // A 404 is often expected, so it's no reason to keep the trace. If it does matter, the root fails too.
     if (this.#isRoot || !isNotFound(error)) this.tree.failed();
   }
 
@@ -228,7 +232,9 @@ class PreciseTime {
   }
 }
 
-/** Seconds and nanoseconds. OpenTelemetry reads a small number as milliseconds since the start of the process. */
+/**
+ * Converts to [seconds, nanoseconds]. OpenTelemetry would read a small plain number as time since the process started.
+ */
 export function hrTime(ms: number): [number, number] {
   const seconds = Math.floor(ms / 1_000);
   return [seconds, Math.floor((ms - seconds * 1_000) * 1e6)];

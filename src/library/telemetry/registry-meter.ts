@@ -1,3 +1,9 @@
+// The Meter behind /metrics. prom-client formats most of the output, but we keep the values ourselves, because its
+// label lookups are too slow for every reconcile.
+//
+// Incrementing a counter only updates a number and discards that family's cached text. The next scrape renders the
+// families that changed, and reuses the bytes of the rest. Per-object families go into a SeriesTable instead. A series
+// lasts until its owner removes it.
 import * as client from "prom-client";
 import {
   type Clock,
@@ -37,7 +43,7 @@ interface Sum {
   exemplar?: Exemplar;
 }
 
-/** What prom-client has rendered of a family since its last change. */
+/** A family's rendered text in each format. Any change to the family clears it. */
 type Texts = Partial<Record<Format, Promise<Buffer> | undefined>>;
 
 /**
@@ -48,7 +54,7 @@ export class RegistryMeter implements Meter {
   readonly #options: RegistryMeterOptions;
   readonly #registry: client.Registry = new client.Registry();
   readonly #families: Map<string, SeriesFamily> = new Map();
-  /** Most families are the same as in the last scrape, and prom-client would format all their series again. */
+  /** Cached because most families don't change between scrapes, and prom-client would format all their series again. */
   readonly #texts: Map<string, Texts> = new Map();
   readonly #tables: SeriesTable[] = [];
   readonly #bucketCounts: Map<string, BucketCounts> = new Map();
@@ -57,7 +63,10 @@ export class RegistryMeter implements Meter {
   readonly #report = oncePerKey((metric: string, problem: string) => {
     this.#options.log.warn("Invalid metric value", { metric, problem });
   });
-  /** prom-client gives an exemplar the time of the system, and the total of a counter instead of its increase. These replace its own. */
+  /**
+   * Our own exemplars, which replace prom-client's. It would use the system time instead of our clock, and a counter's
+   * total instead of its increase.
+   */
   readonly #exemplars: WeakMap<LabelSet, Exemplar> = new WeakMap();
 
   constructor(options: RegistryMeterOptions) {
@@ -100,7 +109,10 @@ export class RegistryMeter implements Meter {
     return family && { ...family, values: family.values.map((one) => withExemplar(counts?.fill(one) ?? one)) };
   }
 
-  /** Updates the gauges, and returns the text of each family by its name. The bytes are shared. Series may change between two families. */
+  /**
+   * Updates the gauges, and returns each family's text by name. The buffers are shared, so don't modify them. This
+   * yields to the event loop, so values may change between two families.
+   */
   protected async collect(format: Format): Promise<ReadonlyMap<string, readonly Buffer[]>> {
     const slices = new TimeSlices(this.#options.clock);
     for (const _ of this.#collectors.run()) await slices.yieldIfOver();
@@ -147,7 +159,10 @@ export class RegistryMeter implements Meter {
     return family;
   }
 
-  /** Creates the place for the values of a family. One that prom-client rejects, such as for its name, is not exported. */
+  /**
+   * Creates the storage for a family's values. If prom-client rejects the family, such as for its name, it isn't
+   * exported.
+   */
   #store(definition: MetricDefinition): (labels: LabelSet) => Slot | undefined {
     const { name, type, stability, perObject, labels, buckets = [] } = definition;
     const help = `[${stability}] ${definition.help}`;
@@ -164,7 +179,7 @@ export class RegistryMeter implements Meter {
     return add ? this.#withTexts(name, add) : () => undefined;
   }
 
-  /** Keeps the texts of a family until one of its series is added, changed or removed. */
+  /** Wraps `add`, so that adding, changing or removing a series discards the family's cached text. */
   #withTexts(name: string, add: (labels: LabelSet) => Slot): (labels: LabelSet) => Slot {
     const texts: Texts = {};
     this.#texts.set(name, texts);
@@ -200,7 +215,7 @@ export class RegistryMeter implements Meter {
       let count: ((value: number) => void) | undefined;
       return {
         record: (value, exemplar) => {
-          // prom-client keeps the series and their exemplars.
+          // prom-client only needs to learn about the series and its exemplars. BucketCounts has the actual values.
           if (!count || exemplar) observe(this.#data(labels, value, exemplar));
           count ??= counts.add(labels);
           count(value);
@@ -213,7 +228,7 @@ export class RegistryMeter implements Meter {
     };
   }
 
-  /** prom-client looks up the labels for each change, which is too slow for every reconcile. So it gets the sums when it collects. */
+  /** Creates a counter or a gauge. We keep the values, and hand them to prom-client only when it collects. */
   #numbers(
     type: "counter" | "gauge",
     config: Omit<client.GaugeConfiguration<string>, "collect">,

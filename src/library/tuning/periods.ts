@@ -1,4 +1,5 @@
-// The periods that people set. The status page and the command both show the recommended range in these.
+// Rounds the recommended sync periods to values that people actually set, so that the status page and `tune` both say
+// "5m" instead of "4m37s". Lower bounds are rounded up, which keeps them safe.
 import { roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./report.ts";
 

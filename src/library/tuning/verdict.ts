@@ -1,4 +1,7 @@
-// The sentences that a person reads first: the state of the controller, its remedy, and when to ask again.
+// Writes the sentences that a person reads first: how the controller is doing, the remedy, and when to ask again.
+//
+// A controller that is still working through its first list has a backlog, for example, but that isn't an overload yet.
+// The verdict says that it's starting, and suggests asking again once the queue should have drained.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { State } from "./report.ts";
 import { findOverspending } from "./calls.ts";
@@ -16,7 +19,10 @@ export function verdictOf(situation: Situation, plan: Plan, state: State): strin
   return sentences.filter(Boolean).join(" ");
 }
 
-/** A controller that measures itself only has totals, which are enough to say that its work doesn't fit. Null if it does, or if it's starting. */
+/**
+ * Says that the controller has too much work, judging by its own measurements. Those are only totals, so they allow no
+ * finer verdict. Null if the work fits, or if the controller is still starting.
+ */
 export function describeOwnLoad(situation: Situation, plan: Plan): string | null {
   const { controller, measurement, largest } = situation;
   const isShort = plan.limit === "period" || plan.limit === "workers";

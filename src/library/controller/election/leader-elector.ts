@@ -1,3 +1,8 @@
+// Leader election. This file has the timing, and LeaseLock reads and writes the Lease.
+//
+// With the defaults, the leader renews every 2 s. If it loses its connection, it stops writing 10 s after it sent the
+// last successful renewal, and a standby takes over no sooner than 15 s after it saw that renewal. The 5 s in between
+// let the old leader's last requests land before the new leader starts.
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { type Env, type Gauge, messageOf, pause, resolveEnv, StalewatchError, withTimeout } from "../../base/index.ts";
@@ -65,7 +70,7 @@ export class LeaderElector {
   readonly #env: Env;
   readonly #status: Gauge;
   readonly #lock: LeaseLock;
-  /** Time since the last successful renewal was sent. */
+  /** Returns the time since the last successful renewal was sent. Undefined while we don't hold the lease. */
   #sinceRenewal: (() => number) | undefined;
   #started = false;
 
@@ -196,7 +201,10 @@ export class LeaderElector {
     return new LeadershipLostError(this.#leaseName, why);
   }
 
-  /** Logs errors and returns false, so that the caller tries again until its time is over. */
+  /**
+   * Makes one request, and restarts the renew deadline if it succeeds. Logs an error and returns false, so that the
+   * caller can retry until its time is up.
+   */
   async #try(call: (signal: AbortSignal) => Promise<boolean>, signal: AbortSignal): Promise<boolean> {
     const sinceSent = startStopwatch(this.#env.clock);
     try {
@@ -237,7 +245,9 @@ export class LeaderElector {
   }
 }
 
-/** client-go's conditions (tools/leaderelection). With other periods, there could be two leaders, or none for long. */
+/**
+ * Applies client-go's rules (tools/leaderelection). Other periods could allow two leaders, or a long time without one.
+ */
 function checkPeriods({ leaseDurationMs, renewDeadlineMs, retryPeriodMs }: ElectionPeriods): void {
   const finite = [leaseDurationMs, renewDeadlineMs, retryPeriodMs].every(Number.isFinite);
   if (finite && leaseDurationMs > renewDeadlineMs && renewDeadlineMs > 1.2 * retryPeriodMs && retryPeriodMs > 0) return;

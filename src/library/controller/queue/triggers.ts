@@ -1,3 +1,7 @@
+// Records why a key is in the work queue.
+//
+// The queue holds each key only once, so an update, a resync and a requeue may all end up in one reconcile. Their
+// triggers are merged into the key's entry, so that metrics and traces can still tell what caused it.
 import type { SpanContext } from "../../base/index.ts";
 
 /**
@@ -32,8 +36,8 @@ export interface Trigger {
 export const MAX_TRIGGERS = 32;
 
 /**
- * Adds `next` to `triggers`, unless an equal one (same type, interval and span) is there. Once the list is full, it still accepts new
- * types and intervals. Returns the number of triggers left out: 0 or 1.
+ * Adds `next` to `triggers`, unless one with the same type, interval and span is already there. A full list still
+ * accepts a new type or interval, so only links to spans are lost. Returns how many triggers were dropped: 0 or 1.
  */
 export function mergeTrigger(triggers: Trigger[], next: Trigger): 0 | 1 {
   let known = false;

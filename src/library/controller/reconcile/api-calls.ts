@@ -1,3 +1,7 @@
+// Ties API calls to the reconcile that makes them, so that they share its signal and appear in its trace.
+//
+// If a reconcile forgets to await something and writes after it has returned, that write could race with the key's next
+// reconcile. So we reject it. Everything here, including the versions seen, lasts for one reconcile.
 import { type Span, StalewatchError, type Tracer } from "../../base/index.ts";
 import {
   type CallOptions,
@@ -36,7 +40,7 @@ export class ReconcileCalls {
     this.signal = options.signal;
   }
 
-  /** Rejects further writes. No reconcile would wait for them. */
+  /** Rejects any further writes, because the reconcile is no longer there to wait for them. */
   end(): void {
     this.#hasEnded = true;
   }
@@ -58,7 +62,7 @@ export class ReconcileCalls {
     );
   }
 
-  /** Remembers a version. A response with a known version means that a write changed nothing. */
+  /** Remembers a resourceVersion. If a write later returns one that we've already seen, it changed nothing. */
   saw(resource: Resource, version: string | undefined): void {
     if (version) (this.#seen ??= new Set()).add(versionKey(resource, version));
   }
@@ -67,7 +71,7 @@ export class ReconcileCalls {
     return this.#seen?.has(versionKey(resource, version)) ?? false;
   }
 
-  /** Makes the call end with the reconcile's signal, too. */
+  /** Adds the reconcile's signal to a call's options, so that either signal aborts the call. */
   options<O extends CallOptions>(options: O): O {
     const signal = options.signal ? AbortSignal.any([options.signal, this.signal]) : this.signal;
     return { ...options, signal };
@@ -96,7 +100,7 @@ export class ReconcileCalls {
   }
 }
 
-/** Only the requests run in the span, and not the caller's code between two pages. */
+/** Runs each page's request inside the span, but not the caller's code between pages. */
 function pagesInSpan<P>(span: Span, pages: AsyncIterable<P>): AsyncIterable<P> {
   const inner = pages[Symbol.asyncIterator]();
   const traced: AsyncIterator<P> = {

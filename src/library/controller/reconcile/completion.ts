@@ -1,3 +1,8 @@
+// Counts how reconciles end, both in controller-runtime's terms and in ours.
+//
+// For example, a reconcile that we skip because of a stale cache is `requeue_after` to controller-runtime's metric, so
+// that existing dashboards keep working, and `skipped` to ours. The totals last as long as the controller, and
+// `lastError` stays until the next error replaces it.
 import {
   type Clock,
   type Counter,
@@ -47,7 +52,7 @@ export type ReconcileCompletion =
 export interface FailedReconcile {
   readonly outcome: "error" | "terminal_error";
   readonly error: unknown;
-  /** The rejected request whose text is in the error. */
+  /** The rejected request that the error message quotes, if any. */
   readonly quoted?: ApiError | undefined;
   readonly isConflict?: boolean;
 }
@@ -111,12 +116,12 @@ export class ReconcileMetrics {
     this.#timeouts.inc();
   }
 
-  /** `span` becomes the exemplar. */
+  /** Records a reconcile's duration, with `span` as the exemplar. */
   took(ms: number, span: SpanContext | undefined): void {
     this.#time.observe(ms / 1_000, span);
   }
 
-  /** `failures` counts the earlier failures of the key in a row. */
+  /** Counts a finished reconcile. `failures` is how many times in a row the key had failed before it. */
   completed(key: string, completion: ReconcileCompletion, clock: Clock, failures: number): void {
     const { outcome } = completion;
     this.outcomes[outcome] += 1;

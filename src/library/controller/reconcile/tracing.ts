@@ -1,3 +1,8 @@
+// Builds a reconcile's trace: its root span, the waits around it, and links to whatever caused it.
+//
+// Suppose that one reconcile creates a Job, and the Job's event triggers another. WriteSpans remembers which span wrote
+// that resourceVersion, so the second reconcile links to the first. The event may arrive before the response to the
+// write, so a span can stay open until the writes in flight have returned. It still records its true end time.
 import {
   type Attributes,
   BoundedMap,
@@ -23,7 +28,7 @@ import type { QueueEntry, Trigger } from "../queue/triggers.ts";
 import type { ReconcileCompletion } from "./completion.ts";
 import type { KeyEvents, TriggerLink } from "./trigger-links.ts";
 
-/** A shorter wait gets no span. */
+/** Waits shorter than this don't get a span. */
 const MIN_WAIT_MS = 10;
 
 export interface ReconcileSpanOptions {
@@ -68,7 +73,10 @@ export class ReconcileSpan {
     this.#addEarlierWaits();
   }
 
-  /** Adds the backoff and the time in the queue, which precede the reconcile. A planned interval is not a wait. */
+  /**
+   * Adds spans for the backoff and the time in the queue before the reconcile. A planned requeue doesn't count as a
+   * wait.
+   */
   #addEarlierWaits(): void {
     const { env, entry, events, failures } = this.#options;
     const toWallTime = env.clock.now() - env.clock.monotonic();
@@ -86,7 +94,9 @@ export class ReconcileSpan {
     add("wait in queue", dueAt, entry.readyAt + entry.queueMs, this.#waitAttributes("queue"));
   }
 
-  /** A search matches the attributes and the duration of a single span, so each wait names its object. */
+  /**
+   * Repeats the controller and key on each wait, because a trace search matches attributes and duration on one span.
+   */
   #waitAttributes(reason: "queue" | "backoff" | "stale_cache"): Attributes {
     const { controller, entry } = this.#options;
     return { "stalewatch.controller": controller, "stalewatch.key": entry.key, "stalewatch.wait.reason": reason };
@@ -131,7 +141,7 @@ export class ReconcileSpan {
       span.end(endTime);
     };
     const responses = links.pending();
-    // A span that has to wait for links still ends now.
+    // Take the end time now, even if we have to wait for links before we can end the span.
     const now = this.#options.env.clock.now();
     if (responses) void responses.then(() => finish(now));
     else finish();
@@ -196,7 +206,7 @@ function traceparentOf(object: DeepReadonly<KubeObject>): SpanContext | undefine
   return { traceId, spanId, traceFlags: Number.parseInt(flags, 16) };
 }
 
-/** About 1.5 MB when full. The events of older writes get no link. */
+/** How many writes to remember, which takes about 1.5 MB. An event for an older write gets no link. */
 const REMEMBERED_WRITES = 10_000;
 
 /**
@@ -247,7 +257,7 @@ function linkTo(span: SpanContext | undefined, reason: LinkReason): SpanLink | u
   return { ...span, traceId, spanId, traceFlags, attributes: { "stalewatch.link.reason": reason } };
 }
 
-/** The only other trigger with a span is `caught_up`. */
+/** Besides requeues and retries, only `caught_up` has a span, which is that of the skipped reconcile. */
 function linkOfTrigger({ type, span }: Trigger): SpanLink | undefined {
   return linkTo(span, type === "requeue" || type === "retry" ? type : "skip");
 }
@@ -279,7 +289,10 @@ class ReconcileLinks {
     return found;
   }
 
-  /** Resolves when `next` may return more. Undefined if it never will. */
+  /**
+   * Resolves when the writes in flight have returned, after which `next` may find more links. Undefined if there are
+   * none.
+   */
   pending(): Promise<unknown> | undefined {
     const resources = new Set(this.#unresolved.map(({ resource }) => resource));
     const responses = [...resources].flatMap((resource) => this.#writeSpans.responses(resource) ?? []);

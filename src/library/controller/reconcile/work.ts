@@ -34,7 +34,13 @@ export const workMetrics: readonly MetricDefinition[] = [
 
 type Series = Readonly<Record<"reconciles" | "seconds" | "waitSeconds", Counter>>;
 
-/** Counts where the time of a controller's workers goes. A skipped reconcile does not count, and passes its cause to the next one. */
+/**
+ * Attributes the workers' time to causes, which is how `tune` learns whether resyncs, requeues or changes keep a
+ * controller busy.
+ *
+ * If a change triggers a reconcile that is skipped because of a stale cache, the real work happens in the next one. So
+ * a skipped reconcile isn't counted, and we remember its cause until that key starts again.
+ */
 export class WorkTracker {
   readonly #controller: string;
   readonly #meter: Meter;
@@ -80,7 +86,7 @@ export class WorkTracker {
   }
 }
 
-/** Returns undefined if the meter discards these metrics, as that of the sidecar's own controllers does. */
+/** Returns undefined if the meter discards these metrics, as it does for the sidecar's own controllers. */
 export function trackWork(controller: string, meter: Meter): WorkTracker | undefined {
   const isDiscarded = meter.counter(workReconciles) === noopMeter.counter(workReconciles);
   return isDiscarded ? undefined : new WorkTracker(controller, meter);

@@ -18,7 +18,13 @@ export function announce(text: string): void {
   part("announcement").textContent = text;
 }
 
-/** Draws the page. An update never moves findings that the user points at, has focused or reads: they wait behind a button. */
+/**
+ * Draws the page, and keeps it from shifting while someone reads it.
+ *
+ * If a new finding arrives while the pointer is over the list, the old rows stay, and a "1 new finding" button appears.
+ * They stay until the user clicks it, or until an update arrives after they have moved away. The exception is a page
+ * that says all is well: it shows a new problem at once.
+ */
 export class Screen {
   readonly connection: Connection;
   view: View = parseView(location.hash);
@@ -41,12 +47,12 @@ export class Screen {
     const waits = moves && !force && canWait(this.#layout, held, state);
     if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
     this.#shown = waits ? held : state;
-    offer(waits, added);
+    showUpdateButton(waits, added);
     this.#draw();
     if (!before && this.view.finding) focusHeading();
   }
 
-  /** Shows what the address selects. */
+  /** Shows the view that the URL selects. After a finding is closed, the focus returns to its row. */
   navigate(): void {
     const state = this.#shown;
     const closed = state && this.#layout.findings?.opened({ state, view: this.view });
@@ -65,7 +71,7 @@ export class Screen {
     else this.update({ force: true });
   }
 
-  /** Call it every second. */
+  /** Updates the ages and checks the connection. Call it every second. */
   tick(): void {
     const { connection } = this;
     connection.check();
@@ -124,7 +130,7 @@ function isReading(): boolean {
   return Boolean(isSelecting || document.querySelector(`.detail, ${lists}:is(:hover, :has(:is(a, button):focus))`));
 }
 
-function offer(waits: boolean, added: readonly Entry[]): void {
+function showUpdateButton(waits: boolean, added: readonly Entry[]): void {
   const [first] = added;
   const text = first ? pluralize(added.length, "new finding") : "Findings changed";
   if (first && part("new").textContent !== text) announce(`New finding: ${first.headline}`);
@@ -144,7 +150,7 @@ function replace(id: string, markup: Html): void {
   });
 }
 
-/** An element loses the focus when it is moved or removed. */
+/** Restores the focus, which an element loses when a redraw moves or removes it. */
 function restoreFocus(element: Element | null): void {
   const same = element?.isConnected ? (element as HTMLElement) : document.getElementById(element?.id || "answer");
   (same ?? document.querySelector("h1"))?.focus({ preventScroll: true });
