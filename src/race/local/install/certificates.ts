@@ -1,4 +1,9 @@
-// Generates the Secrets with a certificate that cert-manager, a Job of the installation or the platform would create.
+// Generates the certificate Secrets that something else would create in a real cluster: cert-manager, a Job in the
+// installation, or OpenShift. None of those runs in a trial.
+//
+// Suppose that the operator mounts `webhook-server-cert`, and no manifest defines it. We guess that it holds a
+// certificate because a Certificate, a Service annotation or a certificate Job names it, or because it's required and
+// has "cert" or "tls" in its name. We then fill it with our self-signed pair.
 import { posix } from "node:path";
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import type { KeyPair } from "../../../library/server/index.ts";
@@ -33,7 +38,7 @@ export function certificateSecrets(objects: readonly Json[], workload: OperatorP
   });
 }
 
-/** Returns the Certificates that ask for a keystore of Java, which is not generated. */
+/** Returns the Certificates that ask for a Java keystore, which we don't generate. */
 export function withKeystores(objects: readonly Json[]): readonly Json[] {
   return objects.filter((each) => each["kind"] === "Certificate" && keystoresOf(each).some(({ create }) => create));
 }
@@ -58,7 +63,10 @@ function secretsOf(volume: Json): readonly MountedSecret[] {
   }));
 }
 
-/** A Job that only reads a Secret names it in a reference, and not in its words. */
+/**
+ * Returns the names that a Job mentions in its commands and variables, if it seems to deal with certificates. A Job
+ * that only reads a Secret uses a reference instead, so that Secret isn't included.
+ */
 function namesInCertificateJob(job: Json): readonly string[] {
   const pod = fieldsAt(fieldsAt(fieldsAt(job, "spec"), "template"), "spec");
   const containers = [...recordsIn(pod["initContainers"]), ...recordsIn(pod["containers"])];

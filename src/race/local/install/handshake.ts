@@ -12,9 +12,9 @@ export interface Handshake {
   readonly certificate?: string | undefined;
 }
 
-/** Connects to the program as the API server would, which trusts each certificate of `ca`, and not only a root. */
+/** Tries a TLS handshake with the program as the API server would, trusting any certificate in `ca`, not just roots. */
 export async function shakeHands(port: number, host: string, ca: string | undefined): Promise<Handshake> {
-  // Nothing is sent, and whether the certificate is trusted is read below.
+  // Accept any certificate, so that we can report what's wrong with it below. We don't send any data.
   const trust = { ca: ca ?? [], allowPartialTrustChain: true, rejectUnauthorized: false };
   const socket = connect({ host: LOOPBACK, port, servername: host, ...trust });
   try {

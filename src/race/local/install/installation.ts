@@ -1,4 +1,9 @@
-// Turns the manifests of --install into the objects that each run creates. start.ts creates them, and starts the program.
+// Turns the manifests from --install into the objects that each run creates. start.ts then creates them and starts the
+// program.
+//
+// Given a chart's output, for example, we pick the container that the user's program replaces, generate its missing
+// certificates, and keep only the webhooks that lead to it. Nothing else runs in a trial, so other webhooks,
+// APIServices and init containers are left out, and listed in `notTried`.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { selfSignedPair } from "../../../library/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
@@ -37,7 +42,7 @@ export interface Installation {
   readonly workload: OperatorPod | undefined;
   /** The containers that do not run. */
   readonly others: readonly OperatorPod[];
-  /** If no container is replaced: those that may be the controller anyway. */
+  /** If we chose no container to replace, the ones that might still be the controller. */
   readonly passedOver: readonly OperatorPod[];
   /** The certificate of the Secrets that were generated, if any were. */
   readonly certificate: string | undefined;
@@ -60,7 +65,7 @@ export async function readInstallation(
   const hooks = manifests.filter(isLaterHook);
   const written = withBundles(manifests.filter((object) => !hooks.includes(object)));
   const hasCustomTypes = typePaths.length > 0 || written.some(isType);
-  const workload = placedWorkload(written, { program, wanted, hasCustomTypes }, note);
+  const workload = placeWorkload(written, { program, wanted, hasCustomTypes }, note);
   const containers = workloadsIn(written, workload?.namespace ?? "default");
   for (const message of workloadNotes(workload, containers, program)) note(message);
   const isOwn = (webhook: Webhook): boolean => localTarget(addressOf(webhook), written, workload) !== undefined;
@@ -116,14 +121,17 @@ async function readManifests(
   return [...byTitle.values()];
 }
 
-/** Orders the creates. A pod may need a class of the installation. Webhooks come last, because nothing serves them yet. */
+/**
+ * Ranks objects for creation. Pods come late, because they may need a class that the installation defines. Webhook
+ * configurations come last, because nothing serves them yet.
+ */
 function createOrder(object: Json): number {
   if (object["kind"] === "Namespace") return 0;
   if (isConfiguration(object)) return 3;
   return object["kind"] === "Pod" ? 2 : 1;
 }
 
-/** The API server cannot call a headless Service. */
+/** Makes a headless Service an ordinary one, because the API server can't call a webhook through a headless Service. */
 function withAnyAddress(service: Json): Json {
   return { ...service, spec: { ...fieldsAt(service, "spec"), clusterIP: undefined, clusterIPs: undefined } };
 }
@@ -135,7 +143,7 @@ function isLaterHook(object: Json): boolean {
 }
 
 /** Chooses the container, and puts its pod into the namespace that the installation refers to if it has none. */
-function placedWorkload(
+function placeWorkload(
   objects: readonly Json[],
   hints: WorkloadHints,
   note: (message: string) => void,

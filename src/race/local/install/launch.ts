@@ -124,9 +124,9 @@ function restoring(variables: LaunchSpec["env"]): readonly string[] {
   return dropped.length > 0 ? ["env", "--", ...dropped.map(([name, value = ""]) => `${name}=${value}`)] : [];
 }
 
-/** Falls back to /tmp for `/` or a relative path, which would lead to the machine's files. */
-function temporaryFolder(containerLaunch: string = ""): string {
-  return isAbsolute(containerLaunch) && resolve(containerLaunch) !== "/" ? resolve(containerLaunch) : "/tmp";
+/** Resolves the container's TMPDIR. Falls back to /tmp for `/` or a relative path, which would expose host files. */
+function temporaryFolder(tmpdir: string = ""): string {
+  return isAbsolute(tmpdir) && resolve(tmpdir) !== "/" ? resolve(tmpdir) : "/tmp";
 }
 
 /** Writes the files, and again when their object changes. Returns the paths of the mounts. */

@@ -1,4 +1,8 @@
-// Finds the namespace of an installation whose objects have none, as in the output of `helm template --namespace`.
+// Finds the intended namespace for manifests that don't set one.
+//
+// `helm template --namespace ops` often leaves metadata.namespace empty, yet a webhook still points to a Service in
+// `ops`. We take the namespace from such references, trying webhook and API Services first, then the objects that the
+// pod uses, and finally role bindings.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";
@@ -19,7 +23,8 @@ export function referencedNamespace(objects: readonly Json[], workload: Operator
   const ownServices = services.filter(({ name }) => namespacesOf("Service", name).includes(""));
   const used = objectsUsedBy(workload).map(([kind, name]) => namespacesOf(kind, name));
   const usedNamespaces = used.filter((found) => found.length === 1).flat();
-  // A binding has no effect in a trial, and a program that may watch only its own namespace would lose the samples.
+  // Ignore bindings if the program reads its own namespace. They have no effect in a trial, and if it watches only that
+  // namespace, moving it would hide the samples from it.
   const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload.pod);
   return [...ownServices.map(namespaceIn), ...usedNamespaces, ...subjects.map(namespaceIn)].find(Boolean);
 }

@@ -1,11 +1,15 @@
-// Finds the files and folders of the machine that the program needs to start.
+// Finds the host's files and folders that the program needs in order to start.
+//
+// Suppose that the command is `.venv/bin/python op.py`. We need the script, the whole virtual environment, and the real
+// interpreter that `python` links to. We can't know what a program opens, so we collect every path in its arguments and
+// variables, and follow their links.
 import fs from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { LaunchSpec } from "../program.ts";
 
 /** An absolute path in a flag, in a list such as PATH, or in a script for a shell. */
 const ABSOLUTE_PATH = /(?<=^|[=,:\s"'<>])\/[^,:;\s"']*/g;
-/** The variables in which a shell or npm notes where the user is or was. */
+/** Variables in which a shell or npm records the user's current or previous folder. They don't name anything needed. */
 const OF_PLACE = /^(?:PWD|OLDPWD|INIT_CWD|npm_config_local_prefix)$/;
 
 /** Returns what the user's command line and variables name, and where their links lead. All of these exist. */
@@ -30,7 +34,7 @@ function neededFor(path: string): readonly string[] {
   // A virtual environment of Python works only as a whole.
   const above = [dirname(path), dirname(dirname(path))];
   const environment = above.find((folder) => fs.existsSync(join(folder, "pyvenv.cfg")));
-  // The program may be meant to create the file.
+  // If the file is missing, the program may be about to create it, so it needs the folder.
   const existing = [environment ?? path, dirname(path)].find((candidate) => fs.existsSync(candidate));
   return existing === undefined ? [] : [existing];
 }
@@ -59,7 +63,7 @@ function linkTarget(path: string): string | undefined {
   }
 }
 
-/** The user may not be allowed to list a folder, such as /root. */
+/** Returns no entries if the folder can't be listed, as with /root for most users. */
 export function listFolder(folder: string): readonly fs.Dirent[] {
   try {
     return fs.readdirSync(folder, { withFileTypes: true });

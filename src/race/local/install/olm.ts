@@ -1,4 +1,8 @@
 // Turns the ClusterServiceVersion of a bundle into the objects that the Operator Lifecycle Manager would create.
+//
+// OLM doesn't run in a trial, so we create each Deployment and its ServiceAccount ourselves. If the bundle defines
+// webhooks, we add their Service and configurations, and mount a certificate Secret where OLM would. certificates.ts
+// then generates that Secret.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, wordsAt } from "./objects.ts";

@@ -1,4 +1,8 @@
-// Creates the objects of an installation in the cluster of a run, and starts the program in place of its container.
+// Creates an installation's objects in a run's cluster, and starts the program in place of its container.
+//
+// startInstalled() is called once, and the function that it returns is called for each run. What we learn about the
+// webhooks is kept across those runs. A type that the API server doesn't serve is skipped and reported as not tried,
+// but a manifest that it rejects ends the trial.
 import { type Json, systemClock } from "../../../library/base/index.ts";
 import {
   addNode,
@@ -22,7 +26,10 @@ import { findUnshare } from "./pod-root.ts";
 import { isConverted, MUTATING, WebhookCalls, type WebhookFinding } from "./webhook-calls.ts";
 import { webhooksIn } from "./webhooks.ts";
 
-/** The trial's cache always watches these: the container reads the first four, and the simulation the workloads. */
+/**
+ * The types that the trial's cache always watches: the first four for the container, and the workloads for the
+ * simulation.
+ */
 const FOLLOWED: readonly ApiType[] = [
   ...["configmaps", "secrets", "services", "pods"].map((resource) => ({ group: "", version: "v1", resource })),
   ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({ group: "apps", version: "v1", resource })),

@@ -1,4 +1,7 @@
-// Reads and changes the webhooks of an object, and finds the port of the program to which one leads.
+// Reads and rewrites an object's webhooks, and finds out which of the program's ports a webhook leads to.
+//
+// We follow the same path as the API server would: from the webhook's Service and port, say 443, to the Service's
+// targetPort, to the container that declares it, say on 9443. If that's another container, the webhook isn't ours.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import type { Address } from "../service-router.ts";
@@ -14,7 +17,9 @@ export interface Webhook {
 export interface LocalTarget {
   readonly service: Json;
   readonly port: number;
-  /** Whether the container lists the port. It need not, so an unlisted one may also be that of another container. */
+  /**
+   * Whether the container declares the port. That's optional, so an undeclared port may belong to another container.
+   */
   readonly isDeclared: boolean;
 }
 

@@ -1,4 +1,8 @@
-// Chooses the container that the program replaces, and merges its arguments with the command line.
+// Chooses the container that the user's program replaces, and merges its arguments with the command line.
+//
+// A chart may have an operator, a database and a migration Job. We try a series of guesses, and take the first that
+// leaves exactly one container: the only Deployment, then one that fits the program, and finally one whose roles look
+// like a controller's. If several Deployments remain, the user has to pass --workload.
 import { basename } from "node:path";
 import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
@@ -30,8 +34,8 @@ export interface WorkloadHints {
 const SHELL = /^(?:ba|da|a)?sh$/;
 
 /**
- * Returns the container that is `wanted`, or else the one that the program most likely is. Deployments come first.
- * Throws if `wanted` or the Deployments leave a choice, or if nothing is called `wanted`.
+ * Returns the `wanted` container, or else the one that the program most likely stands in for. Throws if nothing has the
+ * `wanted` name, or if that name or the Deployments leave several candidates.
  */
 export function chooseWorkload(
   objects: readonly Json[],
@@ -69,7 +73,10 @@ export function chooseWorkload(
   throw badInstallation(`the installation ${problem}`, workloadAdvice(all) ?? "remove --workload");
 }
 
-/** Returns the containers whose roles let them act as a controller. If none is replaced, the program may have lost its arguments. */
+/**
+ * Returns the containers whose roles would let them act as a controller. If we replace none of them, the program may be
+ * running without the arguments that it needs.
+ */
 export function candidatesAmong(all: readonly OperatorPod[], objects: readonly Json[]): readonly OperatorPod[] {
   return all.filter(keepsRunning).filter(({ owner, pod }) => isOfBundle(owner) || mayWrite(objects, pod));
 }
@@ -112,7 +119,7 @@ function podFrom(template: Json, owner: Json, namespace: string): Json {
   return { apiVersion: "v1", kind: "Pod", metadata: { ...metadata, labels }, spec: { ...spec, volumes } };
 }
 
-/** A Job of an installation often has the image of the operator. */
+/** Rules out Jobs, which often use the operator's own image. */
 function keepsRunning({ pod }: OperatorPod): boolean {
   return (valueAt(pod, "spec", "restartPolicy") ?? "Always") === "Always";
 }
@@ -138,7 +145,10 @@ function isStartScript(word: string, container: Json): boolean {
   return isFirst && /^\/.*\.sh$/.test(word) && !mounts.some((path) => word.startsWith(path));
 }
 
-/** Leaves out the subcommands, files and flags that the command line has, and the flags for another cluster. */
+/**
+ * Drops the subcommands, files and flags that the user's command line already has, and flags that select another
+ * cluster.
+ */
 function withoutRepeats(words: readonly string[], program: readonly string[]): readonly string[] {
   const flags = new Set([...clusterFlagsIn(words), ...program.flatMap((word) => flagName(word) ?? [])]);
   const names = new Set(program.map((word) => basename(word)));

@@ -1,4 +1,5 @@
-// Says in one sentence how a run differs from those without a delay.
+// Describes in one sentence how a delayed run differs from the runs without a delay, such as "created pods/a-*: 2
+// instead of 1". The sentence may quote a field's value, so it leaves out any that could be a credential.
 import type { Deviation } from "../judge/baseline.ts";
 import { DUPLICATE_QUOTE, type Fact } from "../play/facts/facts.ts";
 import { namesCredential } from "../play/facts/field-names.ts";
@@ -60,12 +61,17 @@ export function listText(names: readonly string[]): string {
   return `${distinct.slice(0, MAX_NAMES).join(", ")}${more}`;
 }
 
-/** Decides before the sentence is built: masking expects a name before its value, and does not know its origin. */
+/**
+ * We have to decide this before building the sentence. Masking it afterward wouldn't work, because that expects a name
+ * before the value, and can't know where the value came from.
+ */
 function mayBeCredential({ resource, field = "", isSecret }: Fact): boolean {
   return resource === "secrets" || isSecret === true || namesCredential(field);
 }
 
-/** Quotes a value. Shows no part of a long one, because masking may not recognize a part of a credential. */
+/**
+ * Quotes a value. A long one is omitted instead of shortened, because masking may not recognize part of a credential.
+ */
 function quoted(value: string | undefined): string {
   if (value === undefined) return "nothing";
   return value.length > MAX_VALUE_LENGTH ? `a text of ${value.length} characters` : JSON.stringify(value);

@@ -1,4 +1,8 @@
 // Chooses the advice that the report gives on how to fix a race, by the program's framework and by the kind of race.
+//
+// We recognize the framework by the program's Go library if that's known, and otherwise by its request headers. A
+// controller-runtime operator that creates a duplicate child, for example, is told to wait for its own writes, to give
+// children fixed names, and to read live before an irreversible action.
 import type { Deviation } from "../judge/baseline.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import type { GoLibrary } from "../setup.ts";
@@ -59,9 +63,11 @@ export const FRAMEWORK_FIXES: readonly (readonly [agent: RegExp, fix: string])[]
   ],
 ];
 
-/** The default User-Agent of client-go begins with the name of the program, which may be that of any other framework. */
+/**
+ * Matches client-go's default User-Agent. That starts with the program's name, which could look like any framework's.
+ */
 const AGENT_OF_CLIENT_GO = / \(\w+\/\w+\) kubernetes\//;
-/** Many programs in Go choose their own User-Agent, but keep what client-go accepts. */
+/** Many Go programs set their own User-Agent, but keep client-go's Accept header. */
 const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \*\/\*$/;
 
 /** Returns the advice for the program's framework, which `goLibrary` or else the `headers` of one of its requests reveal. */
@@ -74,7 +80,10 @@ export function frameworkFixes(headers: RunRecord["headers"], goLibrary: GoLibra
   return FRAMEWORK_FIXES.filter(([pattern]) => pattern.test(agent)).map(([, fix]) => fix);
 }
 
-/** Returns all advice for a race. That of the framework, to wait for own writes, is left out if the cache lacked only changes by others. */
+/**
+ * Returns all the advice for a race. The framework's advice is about waiting for your own writes, so we leave it out if
+ * the cache was only missing other clients' changes.
+ */
 export function fixesFor(
   deviations: readonly Deviation[],
   run: RunRecord,

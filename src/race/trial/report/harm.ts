@@ -1,4 +1,7 @@
-// Chooses the difference that a user would notice first, and says it with the message of the sample.
+// Picks the difference that a user would notice first, so that the report can lead with it.
+//
+// One race often causes several. If a delay makes the controller create a second pod and also changes a counter in the
+// status, the duplicate pod is the one to report.
 import type { Deviation } from "../judge/baseline.ts";
 import { BRIEF_SUFFIX, type Fact } from "../play/facts/facts.ts";
 import type { RunRecord } from "../play/run-record.ts";
@@ -20,16 +23,16 @@ const HARMS: readonly (FactKind | "failed sample" | "status of a sample" | "valu
   "value of a sample",
 ];
 
-/** Returns the deviations, the most harmful first. Of equal ones, that of the earliest step comes first, and then what is too much. */
+/** Sorts the deviations, most harmful first. Ties go to the earlier step, and then to a surplus over a shortfall. */
 export function byHarm(deviations: readonly Deviation[], run: RunRecord): readonly Deviation[] {
   const rank = (deviation: Deviation): number => {
-    const index = HARMS.indexOf(harmOf(deviation, run));
+    const index = HARMS.indexOf(classifyHarm(deviation, run));
     return index < 0 ? HARMS.length : index;
   };
   return deviations.toSorted((a, b) => rank(a) - rank(b) || stepOf(a) - stepOf(b) || surplusOf(b) - surplusOf(a));
 }
 
-/** Adds to a difference in a status what the object has instead, and its message. */
+/** Describes a deviation. For a status, adds what the object reports instead, and its message. */
 export function describeHarm(deviation: Deviation, run: RunRecord): string {
   const { message } = differenceOf(deviation);
   if (deviation.fact.kind === "owner-first" && deviation.fact.write?.name.endsWith(BRIEF_SUFFIX))
@@ -52,7 +55,7 @@ export function subjectOf(deviation: Deviation, run: RunRecord): Fact | undefine
   return named.find(({ state }) => status === undefined || !state?.status.includes(status));
 }
 
-function harmOf(deviation: Deviation, run: RunRecord): (typeof HARMS)[number] {
+function classifyHarm(deviation: Deviation, run: RunRecord): (typeof HARMS)[number] {
   const { kind } = deviation.fact;
   const subject = kind === "status" || kind === "value" ? subjectOf(deviation, run) : undefined;
   if (!subject?.isSample) return kind;

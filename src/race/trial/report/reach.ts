@@ -1,4 +1,7 @@
-// Says how far the program has got with the samples without a delay. A trial of a program that is stuck proves little.
+// Reports how far the program got with the samples when nothing was delayed.
+//
+// If every sample fails for lack of cloud credentials, and the operator only ever writes their status, it never reaches
+// the code that could race. Finding no race then proves nothing, and the report must say so.
 import { summarizeLine } from "../../../formats/log-lines/index.ts";
 import { isNamedIn, lastingErrorsIn } from "../judge/lasting-errors.ts";
 import { programWrites, type RunRecord } from "../play/run-record.ts";
