@@ -3,7 +3,13 @@ import { print, renderRows, widthsOf } from "./output.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 import { mayHideFindings, printRemarks, type Remarks } from "./unread.ts";
 
-/** Prints the reports of `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file. */
+/**
+ * Prints the reports for `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file.
+ *
+ * We remember each row, and print it again only if a column changes, apart from those that change all the time. When a
+ * row disappears, we print it one last time and forget it. But if the report is incomplete, say because pods can't be
+ * listed, the problem may still be there. The row then turns `unknown`, and stays until a complete report settles it.
+ */
 export class ChangePrinter {
   readonly #terminal: Terminal;
   readonly #settings: ListingSettings;
@@ -11,7 +17,7 @@ export class ChangePrinter {
   readonly #rows: Map<string, Row> = new Map();
   #widths: readonly number[] = [];
   #version: string | undefined;
-  /** The types and namespaces that the last report lacked. Undefined before the first. */
+  /** The types and namespaces that the last report couldn't read. Undefined before the first report. */
   #unread: ReadonlySet<string> | undefined;
   #notes: ReadonlySet<string> = new Set();
   #hasOutage = false;
@@ -55,7 +61,10 @@ export class ChangePrinter {
     }
   }
 
-  /** Messages may contain ages, so a gap is reported when it begins and when it ends. Returns whether one did. */
+  /**
+   * Prints outages, gaps and new notes. A gap's message may contain an age, so we print only when it begins and ends.
+   * Returns whether an outage or a gap did either.
+   */
   #printRemarks({ notes = [], unread, outage }: Remarks): boolean {
     const before = (this.#unread ??= new Set<string>());
     const hadOutage = this.#hasOutage;
@@ -79,7 +88,7 @@ export class ChangePrinter {
     const status = header.indexOf("STATUS");
     const changed = rows.filter(({ key, cells }) => {
       const old = this.#rows.get(key);
-      // Why a row is unknown may contain an age.
+      // The reason for `unknown` may contain an age, which isn't a change worth printing.
       if (old?.cells[status] === "unknown" && cells[status] === "unknown") return false;
       return !old || steady.some((column) => old.cells[column] !== cells[column]);
     });
@@ -87,7 +96,7 @@ export class ChangePrinter {
     return changed;
   }
 
-  /** A row that an incomplete report lacks may still exist, so it is unknown until a report is complete. */
+  /** Returns the rows that have disappeared, with their new status. */
   #goneRows({ header, rows, gone }: Listing, isIncomplete: boolean): readonly Row[] {
     const keys = new Set(rows.map(({ key }) => key));
     const [column, status] = [header.indexOf("STATUS"), isIncomplete ? "unknown" : gone];
@@ -111,10 +120,10 @@ export class ChangePrinter {
   }
 }
 
-/** `succeeded`, `suspended`. */
+/** The length of the longest statuses, `succeeded` and `suspended`. We reserve that much from the first row on. */
 const LONGEST_STATUS = 9;
 
-/** An outage makes all rows unknown, which its warning says in one line. */
+/** Drops the unknown rows. An outage makes every row unknown, and its warning already says so in one line. */
 function withoutUnknown(listing: Listing): Listing {
   const column = listing.header.indexOf("STATUS");
   return { ...listing, rows: listing.rows.filter(({ cells }) => cells[column] !== "unknown") };

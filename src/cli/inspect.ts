@@ -13,7 +13,7 @@ import { note, type Terminal } from "./terminal.ts";
 
 type InspectSettings = QuestionSettings & LogSettings & PrometheusSettings;
 
-/** The objects grow old while the command waits. */
+/** Kept short, because the objects that we've already read get more outdated while we wait for Prometheus. */
 const METRICS_TIMEOUT_MS = 5_000;
 
 /** Throws a `UsageError`. */
@@ -25,7 +25,7 @@ export function inspectOptionsOf(
   const { logs, prometheus } = settings;
   const other = otherSourceOf(settings);
   if (other === "--watch" && logs) throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
-  // A variable may have set it for another command.
+  // Not an error, because --prometheus may come from an environment variable that is meant for another command.
   if (other !== undefined && prometheus !== undefined) note(context.terminal, `metrics are not read with ${other}`);
   return {
     logTimeoutMs: wantsLogs(settings, context.terminal) ? logsTimeoutOf(settings) : undefined,
@@ -57,7 +57,10 @@ async function readMetrics(
   }
 }
 
-/** Keeps the last lines of a log only on request and not for a healthy row, unless it is `named`. Prints one note for each reason why logs were not read. */
+/**
+ * Trims the logs for display, and prints one note per reason why logs weren't read. A log keeps its last lines only if
+ * `hasLines` is set, and its row has a finding or a quoted line, or is `named`.
+ */
 export function showingLogs(
   report: ShownReport,
   hasLines: boolean,

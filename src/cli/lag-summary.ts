@@ -3,7 +3,10 @@ import { NEVER_READS_SECRETS } from "../library/kube/index.ts";
 import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../library/status/index.ts";
 import { isMeasured, type TargetView } from "../lag/targets/index.ts";
 
-// Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
+// Sums up the result of `stalewatch lag`. The summary line and the exit code share one outcome, so they can't disagree.
+//
+// One stale cache makes the outcome `stale`. An all-clear takes more: if a target is down, for example, the outcome is
+// `unknown` even though every cache that we did measure is fresh.
 
 export interface Measurement {
   readonly report: CachesReport;
@@ -27,19 +30,21 @@ export const STATES: readonly CacheView["state"][] = [
   "following",
 ];
 
-/** With more processes, a list has only the number of the others. */
+/** The longest list of processes. Beyond that, the last entry counts the rest. */
 const MAX_NAMES = 5;
 
 export function isHealthy({ state }: CacheView): boolean {
   return state === "fresh" || state === "following";
 }
 
-/** A cache of this process only lacks a permission if it has never synced. */
+/**
+ * If one of our own caches has never synced, that only means that we lack a permission, so it doesn't count as stale.
+ */
 function isStale({ target, state }: CacheView): boolean {
   return state === "lagging" || state === "stalled" || (state === "never_synced" && target !== "self");
 }
 
-/** It may be stale. That includes a state that only a newer sidecar knows. */
+/** Whether we can't tell if the cache is stale. That includes states that only a newer sidecar knows. */
 export function isUnknown(cache: CacheView): boolean {
   return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
 }
@@ -47,7 +52,7 @@ export function isUnknown(cache: CacheView): boolean {
 export function outcomeOf({ report: { caches, outage }, targets }: Measurement): Outcome {
   if (caches.some(isStale)) return "stale";
   const unknown = caches.filter(isUnknown);
-  // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
+  // Our own unknown caches say nothing about a target, so they block an all-clear only if no cache is healthy.
   const mayBeStale = unknown.some(({ target }) => target !== "self") || (unknown.length > 0 && !caches.some(isHealthy));
   const measurable = caches.filter((cache) => !isUnmeasurable(cache));
   const isCovered = targets?.every((target) => isMeasured(target, targets, measurable));
@@ -81,14 +86,14 @@ export function summaryOf(measurement: Measurement): string {
     .map(({ name }) => name) ?? ["the sidecar's targets"];
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
-    `${headlineOf(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
+    `${chooseHeadline(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
     ...(covered.length > 0 && !report.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;
 }
 
-function headlineOf(outcome: Outcome, caches: readonly CacheView[]): string {
+function chooseHeadline(outcome: Outcome, caches: readonly CacheView[]): string {
   if (outcome === "unknown") return "Cannot determine whether caches are stale";
   if (outcome === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
   const { length: stale } = caches.filter(isStale);

@@ -1,3 +1,8 @@
+// Decides how long `stalewatch lag` measures, and shows its progress.
+//
+// Suppose that after the default 30 s, a cache is still `unknown`, but its lag bounds are growing. It may be stale, and
+// more time would tell. If a person is at the terminal and hasn't chosen a duration, we carry on for up to two minutes
+// in all. Scripts always get the planned duration.
 import { type Clock, formatDuration, getOrCreate, pause, pluralize } from "../library/base/index.ts";
 import type { CacheView } from "../library/status/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
@@ -17,10 +22,7 @@ export interface LagWatch {
   readonly signal: AbortSignal;
 }
 
-/**
- * Waits until the time is up or the user interrupts the command, and returns the milliseconds that it has waited. On a terminal, the
- * default time is extended while more time may decide the state of an unknown cache.
- */
+/** Waits until the time is up or the user interrupts the command. Returns how long it waited, in milliseconds. */
 export async function watchLag({ caches, forMs, awaitsBound, terminal, clock, signal }: LagWatch): Promise<number> {
   const startedAt = clock.monotonic();
   const plannedMs = forMs ?? DEFAULT_WATCH_MS;
@@ -49,7 +51,7 @@ export async function watchLag({ caches, forMs, awaitsBound, terminal, clock, si
   return clock.monotonic() - startedAt;
 }
 
-/** Whether a bound of the lag is larger than in the first view with bounds, which is added to `first`. */
+/** Whether either bound has grown since the cache first had bounds. Records that first view in `first`. */
 function hasGrown(cache: CacheView, first: Map<string, CacheView>): boolean {
   const { target, name, group, resource, lagLowerBoundSeconds: lower, lagUpperBoundSeconds: upper } = cache;
   if (lower === null) return false;

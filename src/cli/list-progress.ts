@@ -11,7 +11,7 @@ export class ListProgress implements Disposable {
   readonly #startedAt: number;
   /** Objects by resource. */
   readonly #counts: Map<string, number> = new Map();
-  /** About the types without a profile. */
+  /** The progress through the types that have no profile. */
   #types: string | undefined;
   #timer: Timer;
   #isShown = false;
@@ -34,7 +34,7 @@ export class ListProgress implements Disposable {
     if (this.#isShown) this.#show();
   };
 
-  /** Removes the line for good. Call it before any other output. */
+  /** Removes the progress line for good. Call it before printing anything else. */
   end(): void {
     this.#timer.cancel();
     if (this.#isShown && !this.#hasEnded) showProgress(this.#terminal, "");

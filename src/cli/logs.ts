@@ -1,4 +1,7 @@
 // Decides whether a command reads logs, and how much of them it shows.
+//
+// Logs may contain secrets. So a table on a terminal gets excerpts by default, but output to a pipe or a file, such as
+// in a CI job, gets none unless the user passes `--logs`.
 import { compareText, pluralize, systemClock } from "../library/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../cluster/findings/index.ts";
 import type { JobsReport, JobView } from "../jobs/index.ts";
@@ -9,7 +12,7 @@ import { type Flags, toggle } from "./flags/definition.ts";
 import type { ListingSettings } from "./listing.ts";
 import { note, type Terminal } from "./terminal.ts";
 
-/** So many findings show their last lines. The others show only their excerpt. */
+/** How many findings show their log's last lines. The rest show only an excerpt. */
 export const MAX_PRINTED_LOGS = 10;
 /** Logs that the user has not asked for must not delay the report. */
 const UNREQUESTED_LOGS_TIMEOUT_MS = 2_000;
@@ -38,7 +41,7 @@ export function wantsLogs({ logs, noLogs, output }: LogSettings & ListingSetting
   return logs ?? (!noLogs && isTable && terminal.isOutputTerminal === true);
 }
 
-/** For all logs together. */
+/** Returns the time limit for reading all logs, not for each one. */
 export function logsTimeoutOf({ logs, requestTimeoutMs }: LogSettings & SidecarSettings): number {
   return requestTimeoutMs ?? (logs ? DEFAULT_REQUEST_TIMEOUT_MS : UNREQUESTED_LOGS_TIMEOUT_MS);
 }
@@ -51,8 +54,8 @@ export interface LogRequest {
 }
 
 /**
- * Adds the logs of the findings, and that of the newest named Job in each namespace unless a finding has it. Only if
- * `isRequested`, that may be a Job that has succeeded.
+ * Adds the logs for the findings, and for the newest named Job in each namespace unless a finding already has it. A Job
+ * that succeeded gets its log only if `isRequested`.
  */
 export async function readLogs(report: JobsReport, request: LogRequest, isRequested: boolean): Promise<JobsReport> {
   const timeoutMs = "copyLog" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
@@ -74,7 +77,7 @@ export async function readLogs(report: JobsReport, request: LogRequest, isReques
   };
 }
 
-/** Keeps only that error of the log. */
+/** Returns the Job with its log reduced to the error that keeps repeating, or undefined if there is no such error. */
 function withRepeatedError(job: JobView): JobView | undefined {
   const text = repeatedErrorIn(job.log);
   if (!job.log || text === undefined) return undefined;
@@ -96,7 +99,9 @@ export function withLinesOf(findings: readonly Finding[], count: number): readon
   return findings.map((finding) => (printed.has(finding) ? finding : withoutLogLines(finding)));
 }
 
-/** One note for each reason. Without `isRequested`, it leaves out what the findings say themselves. */
+/**
+ * Prints one note per reason why logs are missing. Unless `isRequested`, skips reasons that the findings make obvious.
+ */
 export function noteMissingLogs(findings: readonly Finding[], isRequested: boolean, terminal: Terminal): void {
   for (const [noLog, [first, ...others]] of Map.groupBy(findings, (finding) => finding.noLog)) {
     if (noLog === undefined || !first) continue;

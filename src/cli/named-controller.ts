@@ -6,7 +6,11 @@ import { didYouMean, UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";
 
-// The argument of `stalewatch controllers NAME`. The command selects from a whole report, so it works with every sidecar.
+// Interprets the argument of `stalewatch controllers NAME`.
+//
+// The user may know a controller by any of several names, so we try them in order: a controller or program, an alias
+// such as its Deployment, a resource type, and finally a namespace or API group. We filter a complete report instead of
+// sending the name along, so this works with sidecars of any version.
 
 type Lacking<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
 
@@ -16,7 +20,7 @@ export type ShownReport = Omit<Lacking<ControllersReport, "checked" | "unchecked
   readonly controllers: readonly ShownController[];
 };
 
-/** Of the things that can be unread, a type outside the core group, or an API version. */
+/** Tells which `unread` entries are a type outside the core group, or an API version. */
 const TYPE_OR_VERSION = /^\S+[./]\S+$/;
 
 /** Throws a `UsageError`. */
@@ -27,12 +31,12 @@ export function controllerNameOf(argument: string): string {
   return argument;
 }
 
-/** Keeps what concerns the controllers and programs with this name, or else the types, or else the namespace or API group. */
+/** Keeps the matching controllers, and only the coverage and warnings that concern them. */
 export function selectControllers(report: ShownReport, name: string): ShownReport {
   const { controllers, types } = lookUp(report, name);
   const groups = new Set([...types].map((type) => splitType(type).group));
   const known = new Set(typesOf(report));
-  // Leases show whether any controller has a leader.
+  // Unread Leases concern every controller, because they show whether it has a leader.
   const concerns = (what: string): boolean =>
     types.has(what) ||
     what === pluralOf(resources.leases) ||
@@ -86,7 +90,7 @@ function lookUp(
   return { controllers, types: new Set([...types, ...controllers.flatMap((one) => one.resources)]) };
 }
 
-/** The namespace of its workload, alone and with the name. */
+/** Returns the workload's namespace, and its NAMESPACE/NAME. */
 function placesOf({ workload }: ShownController): readonly string[] {
   return workload ? [workload.namespace, `${workload.namespace}/${workload.name}`] : [];
 }
@@ -106,7 +110,10 @@ function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownRep
   ];
 }
 
-/** Accepts `widgets` and `Widget`, each also with its group or the start of it, like kubectl. A report has no kinds, so it guesses the plural. */
+/**
+ * Accepts `widgets` or `Widget`, optionally followed by the group or its beginning, as kubectl does. Reports don't
+ * contain kinds, so we have to guess the plural.
+ */
 function isNameOf(type: string, name: string): boolean {
   const { resource, group } = splitType(type);
   const { resource: word, group: start } = splitType(name.toLowerCase());

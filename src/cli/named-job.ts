@@ -6,13 +6,16 @@ import { looksLikeDump } from "./read-files.ts";
 import { formatAge } from "./output.ts";
 import { mayHideFindings } from "./unread.ts";
 
-// The argument of `stalewatch jobs NAME` and `stalewatch cronjobs NAME`.
+// Interprets the argument of `stalewatch jobs NAME` and `stalewatch cronjobs NAME`.
+//
+// People paste names from kubectl and from alerts, so `backup`, `job.batch/backup`, `cronjob/backup` and
+// `pod/backup-x7k2p` all work. A name that matches nothing is an error, because an empty report would look healthy.
 
-/** The spellings of kubectl, of `-o name` and of the table. */
+/** The prefixes that kubectl accepts, and that `-o name` and our table print. */
 const JOB_TYPE = /^jobs?(\.v1)?(\.batch)?\//i;
 const CRONJOB_TYPE = /^(cronjobs?|cj)(\.v1)?(\.batch)?\//i;
 const POD_TYPE = /^(pods?|po)(\.v1)?\//i;
-/** `v1/pods` is a resource type, as the old meaning of `--watch` took it. */
+/** Matches KIND/NAME, but not `v1/pods`, which is a resource type as `--watch` used to accept it. */
 const OWNER = /^(?!v\d)[a-z][\w.-]*\/[^/]+$/i;
 
 /** Returns the name in `NAME` or `job/NAME`. Throws a `UsageError`. */
@@ -43,7 +46,7 @@ function nameIn(argument: string, kind: string, prefix: RegExp): string {
   return name;
 }
 
-/** What to look for. A Job comes before an owner with the same name. */
+/** Returns the queries to try, in order. A Job takes precedence over an owner with the same name. */
 export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "owner" | "pod">[] {
   if (POD_TYPE.test(argument)) {
     const pod = nameIn(argument, "Pod", POD_TYPE);
@@ -51,7 +54,7 @@ export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "
   }
   if (OWNER.test(argument) && !JOB_TYPE.test(argument)) return [{ owner: argument }];
   const name = jobNameOf(argument);
-  // Alerts name the runs of a tool that sets no owner as `Job/prefix-*`.
+  // If a tool creates Jobs without an owner, alerts call them `Job/prefix-*`.
   return name === argument || name.endsWith("*") ? [{ name }, { owner: name }] : [{ name }];
 }
 
@@ -69,7 +72,10 @@ export function requireJob(report: JobsReport, argument: string, namespaces: rea
   throw notFound("Job", jobNameOf(argument), namespaces, report.unread);
 }
 
-/** A dump may lack an object that exists, so this does not say that it was deleted. */
+/**
+ * Builds the error for an object of which only Events remain. It doesn't say "deleted", because a dump may just lack
+ * it.
+ */
 function onlyInEvents(
   { at, lastEvents = [] }: JobsReport,
   name: string,

@@ -1,3 +1,8 @@
+// Falls back to the user's own namespace if they aren't allowed to read the whole cluster.
+//
+// A developer with only a Role in `shop` runs `stalewatch jobs`, and the cluster-wide list is forbidden. Instead of
+// failing, we show `shop`, with a note. We never do that after an explicit -n or -A, and the report is marked, so that
+// a script doesn't mistake it for an all-clear for the cluster.
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../library/base/index.ts";
 import { apiTimeout } from "../cluster/sources/index.ts";
 import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../library/kube/index.ts";
@@ -9,23 +14,23 @@ export interface ScopeOptions {
   readonly settings: ScopeSettings;
   /** The types that the command is about. */
   readonly types: readonly Resource[];
-  /** Its response says what is forbidden, so reading does not fail. */
+  /** Set if `read` reports forbidden types instead of failing, so that we have to check access beforehand. */
   readonly isPartial?: boolean;
   readonly timeoutMs: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The field of a report that says that the user may read only this namespace. */
+/** Added to a report that fell back to the user's own namespace. */
 interface OwnNamespace {
   readonly namespaces?: readonly string[];
 }
 
 /**
- * Returns the namespace of the context, with a note, if the user has selected none, and may list one of the types there but none of them
- * in all namespaces.
+ * Returns the context's namespace and prints a note, if the user selected no namespace, can't list any of the types
+ * cluster-wide, and can list at least one of them there.
  */
-async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace> {
+async function findOwnNamespace(options: ScopeOptions): Promise<OwnNamespace> {
   const { cluster, settings, terminal } = options;
   if (isChosen(settings) || (await mayListAny(undefined, options))) return {};
   if (!(await mayListAny(cluster.namespace, options))) return {};
@@ -34,23 +39,25 @@ async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace> {
   return { namespaces: [cluster.namespace] };
 }
 
-/** Reads the selected namespaces, or else `ownNamespace`. `read` must reject if a list is forbidden, unless it `isPartial`. */
+/**
+ * Reads the selected namespaces, or else the fallback. `read` must reject if a list is forbidden, unless `isPartial`.
+ */
 export async function inAllowedNamespaces<A>(
   options: ScopeOptions,
   read: (namespaces: readonly string[]) => Promise<A>,
 ): Promise<A & OwnNamespace> {
   if (options.isPartial) {
-    const own = await ownNamespace(options);
+    const own = await findOwnNamespace(options);
     return { ...(await read(own.namespaces ?? namespacesOf(options.settings))), ...own };
   }
   try {
     return (await read(namespacesOf(options.settings))) as A & OwnNamespace;
   } catch (error) {
-    // Unlike the error of a connection, that in a response does not name the API server.
+    // A connection error names the API server, but an error response doesn't, so add its address.
     if (error instanceof ApiError && error.status >= 500)
       error.message = `the API server ${options.cluster.server} has failed: ${error.message}`;
     if (!isForbidden(error) || isChosen(options.settings)) throw error;
-    const own = await ownNamespace(options);
+    const own = await findOwnNamespace(options);
     if (own.namespaces) return { ...(await read(own.namespaces)), ...own };
     throw new StalewatchError("NO_READABLE_NAMESPACE", `${messageOf(error)}, or select a namespace with --namespace`);
   }

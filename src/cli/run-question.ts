@@ -1,3 +1,5 @@
+// The flow that `jobs`, `cronjobs` and `controllers` share. Each command describes itself as a Question, and this file
+// gets the report from a sidecar, from files or from the cluster, prints it, and returns the exit code.
 import { omitUndefined, systemClock, version } from "../library/base/index.ts";
 import { fileReports, askCluster, type AskClusterOptions } from "../reports/index.ts";
 import type { ReportBase } from "../cluster/sources/index.ts";
@@ -23,7 +25,7 @@ export async function runQuestion<A extends ReportBase>(
   const { terminal } = context;
   if (settings.watch) {
     checkWatch(settings);
-    // A watch loads most of the sidecar.
+    // Imported on demand, because watching loads most of the sidecar's code.
     const { watchCluster } = await import("./watch.ts");
     return await watchCluster(question, settings, context);
   }

@@ -1,4 +1,7 @@
-// Joins the report of a sidecar about controllers with the logs that only the user may read.
+// Adds logs to a sidecar's controller report, using the user's own credentials.
+//
+// The sidecar may not be allowed to read a controller's log. With `--logs`, we then query the cluster directly, and
+// merge the two reports row by row. If that fails, the user still gets the sidecar's report.
 import { isDeepStrictEqual } from "node:util";
 import { CONTROLLER_STATUSES, hasProblem } from "../controllers/index.ts";
 import { messageOf, omitUndefined, StalewatchError } from "../library/base/index.ts";
@@ -8,7 +11,7 @@ import type { ShownReport, ShownController } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
 
-/** Only `--logs` leads to `askCluster`, and only if the sidecar lacks a log. */
+/** Calls `askCluster` only with an explicit `--logs`, and only if the sidecar's report is missing a log. */
 export async function withLogsOfUser(
   report: ShownReport,
   askCluster: () => Promise<ShownReport>,
@@ -20,7 +23,7 @@ export async function withLogsOfUser(
   note(terminal, "the sidecar has not read all logs: fetching them with your current kubeconfig context");
   try {
     const { controllers: own } = await askCluster();
-    const controllers = report.controllers.map((row) => (lacksLog(row) ? joined(row, own) : row));
+    const controllers = report.controllers.map((row) => (lacksLog(row) ? mergeRow(row, own) : row));
     return { ...report, controllers: controllers.toSorted((a, b) => rankOf(a) - rankOf(b)) };
   } catch (error) {
     if (!(error instanceof StalewatchError)) throw error;
@@ -38,8 +41,10 @@ function withoutLog(row: ShownController): ShownController {
   return log?.line && row.finding ? { ...rest, why: row.finding.message } : rest;
 }
 
-/** The sidecar has watched for longer, so its row stays unless the log names a cause. */
-function joined(row: ShownController, own: readonly ShownController[]): ShownController {
+/**
+ * Keeps the sidecar's row, because the sidecar has watched for longer, unless the log reveals the cause of a problem.
+ */
+function mergeRow(row: ShownController, own: readonly ShownController[]): ShownController {
   const same = own.find(({ name, workload }) => name === row.name && isDeepStrictEqual(workload, row.workload));
   if (!same) return row;
   if (!same.log) return { ...row, ...omitUndefined({ noLog: same.noLog }) };

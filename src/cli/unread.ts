@@ -1,3 +1,5 @@
+// Tells the user what a report couldn't read, so that a partial result doesn't pass for an all-clear. Older sidecars
+// don't report their gaps, so for those we infer them from the notes and the counts.
 import { oneLine } from "../library/base/index.ts";
 import type { JobsReport } from "../jobs/index.ts";
 import { type Unread, unreadIn, UnreadParts } from "../cluster/sources/index.ts";
@@ -11,7 +13,9 @@ export interface Remarks {
   readonly outage?: Outage | undefined;
 }
 
-/** Prints the notes of a report, and what it could not read unless a note says so. An outage replaces all of that. */
+/**
+ * Prints a report's notes, and its gaps unless a note already covers them. During an outage, prints only the outage.
+ */
 export function printRemarks(terminal: Terminal, { notes = [], remarks = [], unread, outage }: Remarks): void {
   if (outage) return warn(terminal, outage.message);
   for (const line of notes) (remarks.includes(line) ? note : warn)(terminal, line);
@@ -34,7 +38,9 @@ export function notRead(unread: readonly Unread[]): string {
 /** A report of a sidecar, which may be too old to know `unread`. */
 export type SidecarReport<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
 
-/** What a sidecar has not read of these namespaces. Empty means all that it watches. */
+/**
+ * Returns what a sidecar hasn't read in these namespaces. An empty list stands for all the namespaces that it watches.
+ */
 export function unreadBySidecar(
   { notes, unread, namespaces: watched }: SidecarReport<Pick<JobsReport, "notes" | "unread" | "namespaces">>,
   namespaces: readonly string[],

@@ -1,3 +1,8 @@
+// Implements `--watch` by running the sidecar's monitor inside the command.
+//
+// Once the caches have settled, we build a report from them twice a second, and ChangePrinter prints what changed. A
+// report that has just become incomplete is skipped once, because a newly stuck Job briefly waits for its Events, and
+// that isn't worth a warning.
 import { pause, resolveEnv, systemClock, version } from "../library/base/index.ts";
 import { stopOnSignals } from "../library/controller/index.ts";
 import { KubeClient } from "../library/kube/index.ts";
@@ -14,7 +19,7 @@ import type { Question, QuestionSettings } from "./question.ts";
 import { warn } from "./terminal.ts";
 import { mayHideFindings } from "./unread.ts";
 
-/** Between two looks at the caches, which cause no requests. */
+/** How often to build a report. That only reads the caches, so it causes no requests. */
 const LOOK_INTERVAL_MS = 500;
 
 /** Follows a cluster with the watches of the sidecar, and prints what changes until the user interrupts the command. */
@@ -43,7 +48,7 @@ export async function watchCluster<A extends ReportBase>(
       const whole = question.ask(monitor.features, []);
       const report = question.select?.(whole) ?? whole;
       const isComplete = !mayHideFindings(report.unread);
-      // A gap that ends before the next look, such as a lookup of Events, is not worth a warning.
+      // Skip the first incomplete report, in case the gap closes by the next one.
       if (isComplete || !wasComplete) await printer.print(report, question.listing(report, view));
       wasComplete = isComplete;
     } while (await pause(systemClock, LOOK_INTERVAL_MS, stop));
@@ -51,7 +56,7 @@ export async function watchCluster<A extends ReportBase>(
   return EXIT.success;
 }
 
-/** Fails early with an error that caches would retry forever. */
+/** Returns the namespaces to watch. Tries a request first, to fail on errors that the caches would retry forever. */
 async function namespacesToWatch(options: ScopeOptions): Promise<readonly string[]> {
   const { cluster, types, isPartial, signal } = options;
   if (isPartial) await new KubeClient({ transport: cluster.transport }).serverVersion(signal);

@@ -5,12 +5,12 @@ import { UsageError } from "../errors.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { parseAddress } from "./query.ts";
 
-/** Where Prometheus is, and how to prove who asks. */
+/** Prometheus's address, and how to authenticate to it. */
 interface Login extends PrometheusSettings {
   readonly url: URL;
   /** For basic authentication, from the flag or the URL. */
   readonly username: string | undefined;
-  /** What goes into the header Authorization. */
+  /** The kind of secret that goes into the Authorization header. */
   readonly secret: "token" | "password" | undefined;
 }
 
@@ -41,12 +41,12 @@ export function loginOf(address: string, settings: PrometheusSettings): Login {
 }
 
 interface Proof extends Required<Pick<HttpGetRequest, "credentials" | "headers">> {
-  /** Shortens a text of the server, and removes the secrets that it may repeat. */
+  /** Shortens a message from the server, and removes any of our secrets that it echoes. */
   readonly quote: (text: string) => string;
 }
 
 const MAX_QUOTE_LENGTH = 300;
-/** A shorter word in a header or a query is a tenant or a switch rather than a key. */
+/** In a header or a query string, a shorter word is probably a tenant or a switch, so we don't mask it as a key. */
 const MIN_KEY_LENGTH = 8;
 
 /** Reads the files again for each connection, because they may be rotated. Rejects with `USAGE`. */
@@ -63,7 +63,7 @@ export async function readLogin(login: Login): Promise<Proof> {
   const basic = username === undefined ? "" : Buffer.from(`${username}:${password}`).toString("base64");
   const headers = { ...Object.fromEntries(prometheusHeaders), ...(basic && { authorization: `Basic ${basic}` }) };
   const words = [...Object.values(headers), ...url.searchParams.values()].flatMap((value) => value.split(" "));
-  // A user without a password is an API key.
+  // A username without a password is really an API key.
   const secrets = [
     credentials.token,
     basic,

@@ -1,3 +1,8 @@
+// The CLI's Prometheus client.
+//
+// Users may point it at Thanos, Mimir, a login proxy or a web UI, so most of this file turns a failure into the flag
+// that would fix it. A 404, for example, usually means that the path prefix is missing. A partial response is an error
+// too, because the missing series may be exactly the stale or busy ones.
 import { HttpClient, type PrometheusConnection, type PromSeries } from "../../lag/targets/index.ts";
 import {
   type Clock,
@@ -25,8 +30,8 @@ interface ConnectionSettings extends PrometheusSettings {
 }
 
 /**
- * Follows no redirect. Rejects with `USAGE` or `BAD_PROXY`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial response is
- * an error too, because the missing series may be the stale or the busy ones.
+ * Returns a connection that never follows redirects. Rejects with `USAGE` or `BAD_PROXY`. Its requests reject with
+ * `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`.
  */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
   const { prometheus, requestTimeoutMs = 30_000, signal, retryClock } = settings;
@@ -38,7 +43,7 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     const limited = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]);
     return getResponse(client, { url, credentials, headers, signal: limited }).catch((error: unknown) => {
       signal?.throwIfAborted();
-      const remedy = limited.aborted ? "check its load; with tune, raise --request-timeout" : networkRemedy(error, url);
+      const remedy = limited.aborted ? "check its load; with tune, raise --request-timeout" : suggestRemedy(error, url);
       throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${problemOf(error)}`, remedy);
     });
   };
@@ -47,7 +52,7 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
       const parameters = { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) };
       for (let attempt = 0; ; attempt += 1) {
         const response = await send("query", parameters);
-        if (!retryClock || attempt === RETRIES || !isTransient(response)) return resultOf(response, quote);
+        if (!retryClock || attempt === RETRIES || !isTransient(response)) return parseResult(response, quote);
         await sleep(retryClock, retryDelayMs(response, attempt), signal);
       }
     },
@@ -77,13 +82,13 @@ function retryDelayMs({ headers }: QueryResponse, attempt: number): number {
 
 const SET_CERTIFICATE = "--prometheus-cert-file and --prometheus-key-file";
 
-/** The messages of OpenSSL name its source files. */
+/** Replaces OpenSSL's messages, which are full of source file names, with a plain description. */
 function problemOf(error: unknown): string {
   const message = messageOf(error);
   return (/error:\w+:/.test(message) ? networkErrorsOf(error)[0]?.problem : undefined) ?? message;
 }
 
-function networkRemedy(error: unknown, { protocol }: URL): string {
+function suggestRemedy(error: unknown, { protocol }: URL): string {
   if (error instanceof TransportFailure) return "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
   const kind = networkErrorsOf(error)[0]?.kind;
   if (kind === "untrusted") return "set --prometheus-ca-file to the server's CA certificate";
@@ -95,8 +100,8 @@ function networkRemedy(error: unknown, { protocol }: URL): string {
     : "if the server uses TLS, start --prometheus with https://";
 }
 
-/** `quote` prepares a text of the server for a message. */
-function resultOf(response: QueryResponse, quote: (text: string) => string): readonly PromSeries[] {
+/** Returns the series, or throws an error that explains the response. `quote` makes the server's text safe to print. */
+function parseResult(response: QueryResponse, quote: (text: string) => string): readonly PromSeries[] {
   const { url, status, text, isTooLarge } = response;
   const failure = (what: string, remedy: string): Error =>
     new StalewatchError("PROMETHEUS_RESPONSE", `${url.origin} ${what}`, remedy);
@@ -105,12 +110,12 @@ function resultOf(response: QueryResponse, quote: (text: string) => string): rea
   const body = isRecord(parsed) ? parsed : {};
   const { data, error, errorType } = body;
   if (isRecord(data) && Array.isArray(data["result"])) {
-    const gaps = gapsOf(body);
+    const gaps = findGaps(body);
     if (gaps.length === 0) return data["result"].filter(isRecord).map(seriesOf);
     const remedy = "restore the missing data, or set --prometheus to the server that scrapes the controller";
     throw failure(`returned only a partial result (${quote(gaps.join("; "))})`, remedy);
   }
-  const remedy = accessRemedy(response);
+  const remedy = chooseAccessRemedy(response);
   if (remedy !== undefined) throw failure(`denies access (status ${status})`, remedy);
   const refusal = describeStatus(response, typeof error === "string");
   if (refusal) throw failure(...refusal);
@@ -146,14 +151,17 @@ function describeStatus({ url, status }: QueryResponse, hasMessage: boolean): re
   return [`failed (status ${status})`, "check the server and any proxy in front of it, and try again"];
 }
 
-/** Thanos and remote reads warn about missing stores, and VictoriaMetrics sets `isPartial`. Prometheus 2.48 also puts mere hints there. */
-function gapsOf({ warnings, isPartial }: Json): readonly string[] {
+/**
+ * Returns the signs of a partial result: warnings from Thanos or remote read, or VictoriaMetrics' `isPartial`.
+ * Prometheus 2.48 also puts harmless hints among the warnings, so we skip those.
+ */
+function findGaps({ warnings, isPartial }: Json): readonly string[] {
   const texts = Array.isArray(warnings) ? warnings.map(String) : [];
   return [...texts.filter((text) => !text.startsWith("PromQL info:")), ...(isPartial === true ? ["isPartial"] : [])];
 }
 
 /** Returns undefined unless the response denies access. */
-function accessRemedy({ url, status, headers, text }: QueryResponse): string | undefined {
+function chooseAccessRemedy({ url, status, headers, text }: QueryResponse): string | undefined {
   if (status < 400) return undefined;
   if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";
   if (/No required SSL certificate|SSL certificate error/.test(text)) return `check ${SET_CERTIFICATE}`;

@@ -1,3 +1,7 @@
+// The checks of `stalewatch doctor`, in the order in which they're printed.
+//
+// Each yields a result, with a remedy if it failed. A missing permission is just one failed result, so the user sees
+// all the rules to add in one run. An unreachable API server ends the cluster checks, but the targets are still tried.
 import { type Clock, messageOf, pluralize } from "../../library/base/index.ts";
 import {
   apiVersionOf,
@@ -87,7 +91,7 @@ export async function* examine(options: DoctorOptions): AsyncGenerator<DoctorRes
   }
 }
 
-/** Reports the export of metrics only if it is set, because /metrics is enough for most users. */
+/** Checks the OTLP settings. Mentions metrics export only if it's configured, because most users only need /metrics. */
 function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<DoctorResult> {
   const signals = [
     { signal: "traces", check: "tracing" },
@@ -112,7 +116,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorRes
   const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
   yield { check: "version", ...examineVersion(gitVersion) };
-  yield examineClock(await clockSkew(options));
+  yield examineClock(await measureClockSkew(options));
 
   const discovered = await new Discovery({ transport: cluster.transport, env: { clock } }).read(signal);
   if (discovered.failure !== undefined) throw discovered.failure as Error;
@@ -175,7 +179,10 @@ function examineUnread(
   return { check, ok: true, message: `skipped: ${message}, but no check needs it` };
 }
 
-/** Checks access to the types with a profile. A built-in profile counts only if its type is installed; a user's must have one. */
+/**
+ * Checks access to the types that have a profile. A built-in profile is skipped if its type isn't installed, but for a
+ * user's profile that's a problem.
+ */
 async function* examineProfiles(
   client: KubeClient,
   served: ServedTypes,
@@ -195,7 +202,7 @@ async function* examineProfiles(
   const needed = types
     .filter((type) => !examined.has(pluralOf(type)))
     .flatMap((type) => permissionsFor(type, namespaces, "to check their controller"));
-  // At the same time, because there may be a hundred.
+  // Check them concurrently, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, one, signal)));
   yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
   const links = await examineRoleAccess(client, namespaces, signal);
@@ -217,7 +224,7 @@ function examineClock(aheadMs: number | undefined): DoctorResult {
 }
 
 /** Returns how far the API server's clock is ahead, give or take half a second. */
-async function clockSkew({ cluster, clock, signal }: DoctorOptions): Promise<number | undefined> {
+async function measureClockSkew({ cluster, clock, signal }: DoctorOptions): Promise<number | undefined> {
   const sentAt = clock.now();
   const headers = { accept: "application/json" };
   const response = await cluster.transport.exchange({
@@ -245,7 +252,10 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
   return { check, ok: false, message: `cannot ${denied.join(" or ")} ${objects}`, remedy: ruleToAdd(permission) };
 }
 
-/** Finds aggregated APIs that informers never sync. Needs permissions for all namespaces, and skips what it may not read. */
+/**
+ * Finds aggregated APIs with which informers never sync. That takes cluster-wide access, so it skips what it can't
+ * read.
+ */
 async function* examineAggregatedApis(
   client: KubeClient,
   served: readonly DiscoveredResource[],

@@ -20,8 +20,9 @@ export interface Sources {
 const NO_REMARKS: Remarks = { note: () => {}, warn: () => {} };
 
 /**
- * Reads each setting from its flag, or else from its STALEWATCH_ variable, the file in `--config`, or its default.
- * A deprecated name counts only if none of these three uses the current name. Rejects with a `UsageError` that names the setting.
+ * Reads each setting from the first place that has it: its flag, its STALEWATCH_ variable, the `--config` file, or its
+ * default. A deprecated name counts only if the current name isn't set anywhere, so the current key in the file beats
+ * even a deprecated flag. Rejects with a `UsageError` that names the setting.
  */
 export async function readSettings<S>(flags: Flags<S>, sources: Sources): Promise<S> {
   const table = flags as FlagTable;
@@ -50,7 +51,7 @@ export async function readSettings<S>(flags: Flags<S>, sources: Sources): Promis
   return Object.fromEntries(settings) as S;
 }
 
-/** Returns the name of a flag in the place where the user has set a value. */
+/** Spells a flag's name the way the user would write it in the same place: as a file key, a variable or a flag. */
 function spelledLike({ source }: UserValue, flag: Flag<unknown>): string {
   if (source === "file") return nameOf(flag);
   return (source === "variable" ? variableOf(flag) : undefined) ?? `--${nameOf(flag)}`;
@@ -79,7 +80,10 @@ function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | 
     : { flag, source: "variable", texts: [asMeant(text)], where: variable ?? "" };
 }
 
-/** A shell passes on the curly quotes and no-break spaces of a command that was copied from a document. */
+/**
+ * Strips the curly quotes and no-break spaces that the shell passes on when a command is pasted from a document, unless
+ * the text names an existing file.
+ */
 function asMeant(text: string): string {
   return /[^ -~\r\n]/.test(text) && !existsSync(text) ? bareValue(text) : text;
 }

@@ -1,4 +1,8 @@
-// YAML takes the characters that documents and chats put in place of spaces and quotes as part of a value.
+// Repairs YAML that was pasted from a document or a chat.
+//
+// Those often turn spaces into no-break spaces, and straight quotes into curly ones. YAML treats both as ordinary
+// characters, so `name: “backup”` would silently keep its quotes. We use the YAML lexer to change only unquoted
+// scalars, and only where the character was meant as syntax.
 import { CST, Lexer } from "yaml";
 import { CURLY_QUOTED } from "../../library/base/index.ts";
 
@@ -11,7 +15,7 @@ const SEPARATOR = new RegExp(
 const ZERO_WIDTH = /[\u200b\u2060]/g;
 const QUOTED_SCALAR = new RegExp(String.raw`${CURLY_QUOTED}(?=[ \t]*(?:$|[,:\]}]|[ \t]#))`, "my");
 
-/** Replaces no-break spaces and curly quotes where they represent syntax. Values in straight quotes, blocks and line numbers stay. */
+/** Replaces no-break spaces and curly quotes. Quoted values, block scalars and line numbers stay as they are. */
 export function withPlainTypography(yaml: string): string {
   const spaced = replacePlainScalars(yaml, (start, end) => {
     return { text: yaml.slice(start, end).replaceAll(ZERO_WIDTH, "").replaceAll(SEPARATOR, " "), end };
@@ -25,7 +29,10 @@ export function withPlainTypography(yaml: string): string {
   });
 }
 
-/** A replacement may end after its scalar, because a comma in curly quotes ends a scalar. */
+/**
+ * Calls `replace` for each unquoted scalar. A replacement may extend past the scalar, because to YAML, a comma inside
+ * curly quotes can end it.
+ */
 function replacePlainScalars(
   yaml: string,
   replace: (start: number, end: number) => { readonly text: string; readonly end: number } | undefined,
@@ -50,7 +57,7 @@ function* plainScalars(yaml: string): Generator<{ readonly start: number; readon
     if (isScalar && !isBlock) yield { start, end: start + token.length };
     isBlock = type === "block-scalar-header" || (isBlock && !isScalar);
     isScalar = type === "scalar";
-    // The lexer adds these three marks to the text.
+    // The lexer emits three marker tokens that aren't in the source, so they mustn't advance the position.
     if (!isScalar && type !== "doc-mode" && type !== "flow-error-end") start += token.length;
   }
 }

@@ -6,11 +6,14 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
 export interface Interruption extends Disposable {
   readonly signal: AbortSignal;
-  /** As in a shell. */
+  /** Returns 128 plus the signal's number, as a shell would. */
   exitCode(): number;
 }
 
-/** A second signal must not end this process before it has stopped the others, which the terminal does not reach. */
+/**
+ * Turns the first signal into an abort, and ignores later ones. The terminal's Ctrl-C doesn't reach the processes that
+ * a trial starts, so if a second one ended this process during cleanup, they would be left running.
+ */
 export function watchSignals({ signal, terminal }: Context): Interruption {
   const controller = new AbortController();
   let received: NodeJS.Signals | undefined;
@@ -20,7 +23,7 @@ export function watchSignals({ signal, terminal }: Context): Interruption {
     note(terminal, "stopping, and removing what the trial created");
     controller.abort();
   };
-  // Ctrl-C also ends the reader of `2>&1 | tee`. The next note must not end this process.
+  // Ctrl-C also kills the `tee` in `2>&1 | tee`. Writing the next note then fails, which mustn't crash this process.
   const stopOnClosedPipe = (): void => stop("SIGPIPE");
   if (!signal) {
     for (const name of SIGNALS) process.on(name, stop);

@@ -1,3 +1,9 @@
+// Checks that Stalewatch's alerts would reach a receiver.
+//
+// By default, Prometheus Operator lets an AlertmanagerConfig match only alerts from its own namespace, so a route that
+// looks right can silently miss the rest. We therefore run a sample warning and a sample critical alert through the
+// configuration that Alertmanager has actually loaded. If one gets lost, or we can't read that configuration, we look
+// at the operator's objects to explain why.
 import { parse } from "yaml";
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import {
@@ -63,10 +69,7 @@ interface RoutingObjects {
   readonly routeNamespace: DeepReadonly<KubeObject> | undefined;
 }
 
-/**
- * Checks that each Alertmanager of `sender` routes sample alerts of Stalewatch to a receiver. If not, says why: usually, it does not select
- * the AlertmanagerConfig. `labels` are those that every alert has.
- */
+/** Checks each Alertmanager that `sender` sends to. `labels` are the ones that every alert carries. */
 export async function* examineAlertmanagers(
   sender: AlertSender,
   labels: LabelMap,
@@ -81,9 +84,9 @@ export async function* examineAlertmanagers(
     return;
   }
   const [all, configs] = lists;
-  // The chart's object with only the inhibitions has no route.
+  // The chart also creates an object that has only inhibitions and no route.
   const own = configs.filter(({ metadata }) => !metadata.name.endsWith("-inhibitions"));
-  const used = await usedBy(sender, all, sources);
+  const used = await findAlertmanagers(sender, all, sources);
   if (typeof used === "string") {
     yield skipped("route", `cannot check where the alerts go: ${used}`);
     return;
@@ -97,7 +100,7 @@ export async function* examineAlertmanagers(
 }
 
 /** Returns the Alertmanagers that get the alerts, or why none is known. */
-async function usedBy(
+async function findAlertmanagers(
   sender: AlertSender,
   all: readonly DeepReadonly<Alertmanager>[],
   sources: ClusterApis,
@@ -125,7 +128,7 @@ function examineStatus(status: Json | string, found: RoutingObjects, labels: Lab
   const title = `Alertmanager ${keyOf(found.alertmanager.metadata)}`;
   const unknown = (why: string): DoctorResult =>
     skipped("receiver", `cannot check whether ${title} sends the alerts: ${why}`);
-  if (typeof status === "string") return [brokenRoute(found, title) ?? [], unknown(status)].flat();
+  if (typeof status === "string") return [diagnoseRoute(found, title) ?? [], unknown(status)].flat();
   try {
     const config = parse(String((status["config"] as Json)["original"]), { logLevel: "error" }) as Json;
     return [...examineRoutes(config, found, labels, title), ...examineInhibitions(config, labels, title)];
@@ -136,7 +139,7 @@ function examineStatus(status: Json | string, found: RoutingObjects, labels: Lab
 }
 
 function examineRoutes(config: Json, found: RoutingObjects, labels: LabelMap, title: string): readonly DoctorResult[] {
-  // Most critical alerts are about no namespace.
+  // Most critical alerts have no namespace label.
   const samples = {
     warnings: { ...labels, alertname: "StalewatchJobFailed", severity: "warning", namespace: "default" },
     "critical alerts": { ...labels, alertname: "StalewatchDown", severity: "critical" },
@@ -148,12 +151,12 @@ function examineRoutes(config: Json, found: RoutingObjects, labels: LabelMap, ti
     return [{ check: "receiver", ok: true, message: `${title} sends ${ways.join(", and ")}` }];
   }
   const message = `${title} does not route Stalewatch's ${lost.join(" and ")} to any receiver`;
-  const broken = brokenRoute(found, title);
+  const broken = diagnoseRoute(found, title);
   return [broken ?? { check: "receiver", ok: false, message, remedy: remedyForReceiver(config, found) }];
 }
 
-/** Says why the AlertmanagerConfig cannot work, as far as the objects show. */
-function brokenRoute(found: RoutingObjects, title: string): DoctorResult | undefined {
+/** Returns why the AlertmanagerConfig can't work, if the objects alone show that. */
+function diagnoseRoute(found: RoutingObjects, title: string): DoctorResult | undefined {
   const { route } = found;
   if (!route) return undefined;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
@@ -165,11 +168,11 @@ function brokenRoute(found: RoutingObjects, title: string): DoctorResult | undef
       `${title} does not select ${name}`,
       `label it to match ${formatSelector(selector)} (monitoring.labels in the chart)`,
     );
-  return wrongNamespace(found, route, title);
+  return diagnoseNamespace(found, route, title);
 }
 
 /** Says which rule about namespaces keeps the alerts from the AlertmanagerConfig. */
-function wrongNamespace(
+function diagnoseNamespace(
   { alertmanager, routeNamespace }: RoutingObjects,
   route: DeepReadonly<KubeObject>,
   title: string,
@@ -178,7 +181,7 @@ function wrongNamespace(
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
   const strategy = spec?.alertmanagerConfigMatcherStrategy?.type ?? "OnNamespace";
   const namespaceSelector = spec?.alertmanagerConfigNamespaceSelector;
-  // Without a selector of namespaces, Prometheus Operator looks only in that of the Alertmanager.
+  // Without a namespace selector, Prometheus Operator looks only in the Alertmanager's own namespace.
   const acceptsOtherNamespaces = strategy === "None" && namespaceSelector !== undefined;
   if (route.metadata.namespace !== metadata.namespace && !acceptsOtherNamespaces)
     return failure(

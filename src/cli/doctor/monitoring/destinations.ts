@@ -1,3 +1,7 @@
+// Works out which Alertmanagers a Prometheus sends its alerts to.
+//
+// A Prometheus names Services, not Alertmanagers. If it reports that it's sending to the IP address of one of an
+// Alertmanager's pods, that settles it. Otherwise we compare the Services' selectors with the pods' labels.
 import type { DeepReadonly, KubeClient, KubeObject, ServedTypes } from "../../../library/kube/index.ts";
 import { listAll, type TitledReader } from "../../../sidecar/index.ts";
 import { services } from "../../../lag/targets/index.ts";
@@ -22,8 +26,8 @@ export interface ClusterApis {
 }
 
 /**
- * Returns whether a Prometheus sends to this Alertmanager, or undefined if nothing shows it. Compares the addresses of pods first. That
- * usually suffices, so the role of the sidecar needs no permission for Services.
+ * Returns whether a Prometheus sends to this Alertmanager, or undefined if we can't tell. The pod addresses are usually
+ * enough, which is why the sidecar's role doesn't need access to Services.
  */
 export async function sendsTo(
   { reader, hosts }: AlertSender,

@@ -1,4 +1,8 @@
-// Checks what an Alertmanager's inhibitions and groups make of several alerts at once. Alerts still arrive, so these are only notes.
+// Checks how an Alertmanager's inhibitions and grouping treat several alerts at once.
+//
+// We try pairs of sample alerts. For example, a stalled watch pages, and also makes the controller skip reconciles. If
+// the page neither inhibits that warning nor shares its group, someone gets a second notification for the same fault.
+// None of these results fails `doctor`, because alerts still arrive.
 import type { Json } from "../../../library/base/index.ts";
 import { stackInhibitionValues } from "../../../alerting/index.ts";
 import type { DoctorResult } from "../diagnosis.ts";

@@ -1,3 +1,7 @@
+// Checks that a Job's `namespace` label survives the scrape.
+//
+// Without honorLabels, Prometheus replaces it with the sidecar's own namespace, and moves the original to
+// `exported_namespace`. Unless the rules read that label, shop/backup and data/backup would share one alert.
 import type { SelectedObject } from "../../../sidecar/index.ts";
 import type { DoctorResult } from "../diagnosis.ts";
 
@@ -6,7 +10,7 @@ type LabelResult = Pick<DoctorResult, "message" | "remedy">;
 const EXPORTED = "exported_namespace";
 const SETTING = `set monitoring.config.namespace-label=${EXPORTED} in the chart, or pass --namespace-label=${EXPORTED} to stalewatch rules and stalewatch dashboards`;
 
-/** Reports each Prometheus that overwrites a Job's `namespace` label with Stalewatch's own. Jobs of one name would share an alert. */
+/** Reports each Prometheus that overwrites the label. That's harmless if we watch only our own namespace. */
 export function* examineNamespaceLabel(
   monitors: readonly SelectedObject[],
   rules: readonly SelectedObject[],
@@ -32,7 +36,7 @@ function examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[
   const honors = !overrides && endpoints.every(({ honorLabels }) => honorLabels);
   const overwrites = `${reader.title} overwrites the namespace of each Job from ${title}`;
   if (isEnforced(monitor)) {
-    // Only a conflict of labels creates exported_namespace, so nothing keeps the value.
+    // With honorLabels, there's no label conflict to create exported_namespace, so the original value is lost.
     const remedy = `${SETTING}; without the chart, also remove honorLabels from the monitor`;
     if (honors) return { message: `${overwrites} (enforcedNamespaceLabel)`, remedy };
   } else {

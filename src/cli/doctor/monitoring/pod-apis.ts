@@ -47,7 +47,10 @@ const SHARD_LABEL = "operator.prometheus.io/shard";
 type ServerName = keyof typeof PORTS;
 type ServerPod = DeepReadonly<AddressedPod>;
 
-/** Reads the HTTP API of a Prometheus or Alertmanager pod: by the API server's proxy, or else by pod IP, which works in the cluster. */
+/**
+ * Reads the HTTP API of a Prometheus or Alertmanager pod. It tries the API server's proxy first, which works from a
+ * laptop, and then the pod's IP address, which works inside the cluster without a permission for the proxy.
+ */
 export class PodApis {
   readonly #options: PodApisOptions;
 
@@ -61,7 +64,9 @@ export class PodApis {
     return typeof pods === "string" ? pods : await this.#ask(program, server, pods[0], apiPath);
   }
 
-  /** Asks one pod of each shard that runs. A pod without a shard, such as an agent in a DaemonSet, counts as one. */
+  /**
+   * Queries one running pod per shard. A pod without a shard label, such as an agent in a DaemonSet, is its own shard.
+   */
   async getFromShards(server: MonitoringServer, apiPath: string): Promise<readonly (Json | string)[]> {
     const pods = await this.pods("prometheus", server);
     if (typeof pods === "string") return [pods];

@@ -1,10 +1,13 @@
-// Fits a table with a long last column to a terminal, and cuts nothing.
+// Fits a table with a long last column into the terminal, without cutting anything off.
+//
+// If there's room, the last column wraps beside the others. In a narrower terminal, it moves below its row. If the
+// other columns still don't fit, the widest ones shrink, and a row with an overlong cell continues on the next line.
 import { oneLine } from "../../../library/base/index.ts";
 import { indented, PADDING, type Paint, renderRows, widthsOf } from "../../output.ts";
 
 /** A last column with less room is hard to read, so it moves below its row. */
 const MIN_LAST_COLUMN = 70;
-/** A narrower terminal breaks the lines itself. */
+/** We never wrap narrower than this, and leave it to the terminal instead. */
 const MIN_ROOM = 20;
 const INDENT = 2;
 
@@ -34,10 +37,10 @@ export function renderWrapped(
     });
     return renderRows([header], { widths }) + beside.join("");
   }
-  const narrow = narrowed(widths, names, width);
+  const narrow = narrowColumns(widths, names, width);
   const below = rows.map(({ cells, lines }) => {
     const why = lines.flatMap((line) => wrap(line, width - INDENT));
-    return renderRows(broken(cells, narrow), { header, widths: narrow, paint }) + indented(why, " ".repeat(INDENT));
+    return renderRows(breakRow(cells, narrow), { header, widths: narrow, paint }) + indented(why, " ".repeat(INDENT));
   });
   return renderRows([names], { widths: narrow }) + below.join("");
 }
@@ -46,8 +49,8 @@ function lengthOf(widths: readonly number[]): number {
   return widths.reduce((sum, one) => sum + one + PADDING, -PADDING);
 }
 
-/** Takes what exceeds `width` from the widest columns, so that one long name does not break every row. */
-function narrowed(widths: readonly number[], names: readonly string[], width: number): readonly number[] {
+/** Shrinks the widest columns until the table fits, so that one long name doesn't make every row wrap. */
+function narrowColumns(widths: readonly number[], names: readonly string[], width: number): readonly number[] {
   const result = [...widths];
   while (lengthOf(result) > width) {
     const spare = result.slice(0, -1).map((one, column) => one - (names[column]?.length ?? 0));
@@ -60,14 +63,17 @@ function narrowed(widths: readonly number[], names: readonly string[], width: nu
 }
 
 /** After a cell that is too long for its column, the row continues on the next line. */
-function broken(cells: readonly string[], widths: readonly number[]): readonly (readonly string[])[] {
+function breakRow(cells: readonly string[], widths: readonly number[]): readonly (readonly string[])[] {
   const at = cells.findIndex((cell, column) => oneLine(cell).length > (widths[column] ?? 0) + PADDING - 1);
   if (at < 0 || at === cells.length - 1) return [cells];
   const rest = cells.map((cell, column) => (column > at ? cell : ""));
-  return [cells.slice(0, at + 1), ...broken(rest, widths)];
+  return [cells.slice(0, at + 1), ...breakRow(rest, widths)];
 }
 
-/** Breaks a text at spaces, and inside a word only if no line could hold it. The lines are safe to print. An indented text hangs. */
+/**
+ * Wraps text at spaces, and inside a word only if it's longer than a line. Indented text gets a hanging indent. The
+ * lines are safe to print.
+ */
 export function wrap(text: string, width: number): readonly string[] {
   const safe = oneLine(text).trimEnd();
   const indent = safe.startsWith(" ") ? INDENT : 0;

@@ -1,4 +1,8 @@
-// Decides which findings share a row of the list. JSON, alerts and the other formats keep each finding.
+// Decides which findings share a row in the list. JSON, alerts and the other formats keep each finding separate.
+//
+// Suppose that a CronJob's run can't pull its image, and blocks the following runs. That's two findings but one
+// problem, so the row shows the image as `main`, and the blocked CronJob as `related`. Findings with a shared cause
+// also get one row, as do an owner's runs that fail in the same way.
 import { omitUndefined } from "../../../library/base/index.ts";
 import type { Finding } from "../../../cluster/findings/index.ts";
 import type { PendingProblem } from "../../../jobs/index.ts";
@@ -18,7 +22,7 @@ export interface Problem {
   readonly worst: Finding;
   /** The root cause, if it's still pending and therefore isn't listed itself. */
   readonly pendingCause?: PendingProblem;
-  /** Another row has the cause. */
+  /** Set if this problem is a symptom of one in another row. */
   readonly isEffect: boolean;
 }
 
@@ -55,9 +59,9 @@ function parentOf(finding: Finding, listed: ReadonlyMap<string, Finding>): Findi
 
 function parentIdOf(finding: Finding): string {
   const { causedBy, severity, state, object, owner } = finding;
-  // Only the findings of its own CronJob and of the other runs follow from a Job.
+  // If the cause is a Job, this finding is about its CronJob or another run, so it belongs in that Job's row.
   if (causedBy) return causedBy.kind === "Job" ? causeIdOf(finding) : "";
-  // A finding of severity info is never a cause, although its Job blocks the CronJob.
+  // An info finding is never marked as a cause, even if its Job blocks the CronJob, so link the two here.
   const mayBlock = severity === "info" && state === "stuck" && owner.kind === "CronJob" && object.kind === "Job";
   return mayBlock ? idOf({ check: "run-blocked", object: { ...owner, namespace: object.namespace } }) : "";
 }
@@ -70,7 +74,9 @@ function causeIdOf({ causedBy }: Finding): string {
   return causedBy ? idOf({ check: causedBy.check, object: causedBy }) : "";
 }
 
-/** A silence, or a mistake in one, is about one object, which therefore keeps its row. */
+/**
+ * Whether the finding may be grouped. A silence, or a mistake in one, applies to one object, which keeps its own row.
+ */
 function isPlain({ silencedUntil, silenceMistakes }: Finding): boolean {
   return silencedUntil === undefined && !silenceMistakes;
 }
