@@ -1,5 +1,7 @@
-// PromQL that finds stale caches in programs of the library from their own metrics, without a sidecar. A resourceVersion that does not
-// change proves nothing, because the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
+// PromQL that finds stale caches without a sidecar, from the metrics of programs that use our library.
+//
+// A resourceVersion that stands still proves nothing, because the cluster may just be quiet. We can only go by what
+// must arrive: the controller's own writes, and bookmarks.
 import { CLIENT_NODE_PREFIX } from "../library/cache/index.ts";
 import {
   cacheLateWrite,
@@ -13,22 +15,23 @@ export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
 
 /** Metric: the state of a cache according to its own program, in TypeScript or Go. */
 export const OWN_STATE: string = ownCacheState.name;
-/** Metric: the state and the reason of each cache that is not ok. A library up to 0.6.0 lacks it. */
+/** Metric: the state and reason of each cache that isn't ok. Libraries up to 0.6.0 don't export it. */
 export const STALE_INFO: string = ownCacheStaleInfo.name;
-/** Metric: for how long a cache has lacked a write of its own program, which is a lower bound of its lag. */
+/** Metric: how long a cache has been missing one of its own program's writes, which is a lower bound on its lag. */
 export const MISSING_WRITE: string = cacheMissingWrite.name;
 /** Metric: the last delay of such a write. Above 0 while such writes show that the cache is lagging or stalled. */
 export const LATE_WRITE: string = cacheLateWrite.name;
 
 /**
- * Selects the series of `waits` where they are the only sign of a lag: with a library up to 0.3.0, and with informers of client-node, which
- * need not receive a new object. They are not a bound: in doubt, a key waits for the next bookmark. A later library exports its scopes
- * from the start, and its late writes from the first write.
+ * Keeps the series in `waits` only where they are the sole sign of lag: with libraries up to 0.3.0, and with
+ * client-node informers, which may never receive a new object. A wait isn't a bound on the lag, because when in doubt,
+ * a key waits for the next bookmark. We recognize a later library by its scopes, which it exports from the start, or by
+ * its late writes, which it exports from the first write.
  */
 export function withoutLateWrites(waits: string, matchers: string = ""): string {
   const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
   const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
-    // The range outlasts the waits of a process that has ended.
+    // The range is long enough to cover the waits that linger after a process has exited.
     return `last_over_time(${metric}{${ofOwnInformers}}[5m])`;
   });
   return `((${waits}) unless on (cluster, job, instance) (${signs.join("\n    or ")}))`;

@@ -4,25 +4,30 @@ import { type Matcher, alertNamed, hasSeverity } from "./matchers.ts";
 export interface Inhibition {
   readonly source: readonly Matcher[];
   readonly target: readonly Matcher[];
-  /** Labels that both alerts must share, besides the cluster. A source has no owner, so it inhibits the alerts of all teams. */
+  /**
+   * Labels that both alerts must share, besides the cluster. A source has no owner labels, so it inhibits every team's
+   * alerts.
+   */
   readonly equal?: readonly string[];
 }
 
 /** An alert that the user has lowered to `info` notifies nobody, so it must not hide another. */
 const NOTIFIES: Matcher = ["severity", "!~", "info"];
-/** Alertmanager treats a label that both alerts lack as equal. */
+/** Required on the source, because Alertmanager treats a label that is missing from both alerts as equal. */
 const HAS_PROGRAM: Matcher = ["program_id", "=~", ".+"];
 const WARNING: Matcher = hasSeverity("warning");
 const PAGES: Matcher = hasSeverity("critical");
 
-/** A controller that does no work has a full queue, and its workers may be what is stuck. */
+/** The symptoms of a controller that isn't working: its queue fills up, and its workers may be stuck. */
 const OF_IDLE_CONTROLLER = "WorkerHung|QueueNotDraining";
 const OF_STALE_CACHE = "CacheLagging|WatchLagging|WatchFailing|StaleSkips";
 
 /**
- * The routes group a program's pages, and its warnings, but send the two to different receivers. These rules spare the second receiver a
- * notification about a fault that has already paged. Each applies within one program, and none hides a page. A symptom is only listed if
- * it ends together with its cause, because it would otherwise notify after the repair.
+ * Keeps a fault that has already paged from also sending warnings about its symptoms.
+ *
+ * If a program's watch stalls, on-call gets a page. Its reconciles are skipped too, and that warning would go to the
+ * team's receiver, where grouping can't merge it with the page. Each rule applies within one program, and none hides a
+ * page. Only list a symptom that ends together with its cause, or it will notify after the fix.
  */
 export const inhibitions: readonly Inhibition[] = [
   {
@@ -41,7 +46,7 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed(`(${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id", "controller"],
   },
-  // A warning that has become critical must not be sent as resolved.
+  // When a warning escalates to critical, mute the warning, so that it isn't announced as resolved.
   {
     source: [alertNamed("ControllerNotAnswering"), PAGES],
     target: [alertNamed("ControllerNotAnswering"), WARNING],
@@ -53,7 +58,7 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed("(WatchLagging|StaleSkips)"), WARNING],
     equal: ["program_id"],
   },
-  // A library that skips for a late cache always raises both, a minute apart.
+  // A library that skips reconciles because of a late cache always raises both alerts, a minute apart.
   {
     source: [alertNamed("StaleSkips"), HAS_PROGRAM, NOTIFIES],
     target: [alertNamed("WatchLagging"), WARNING],
@@ -65,7 +70,8 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed("WriteLoop"), WARNING, ["controller", "!~", ".+"]],
     equal: ["program_id"],
   },
-  // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
+  // A crashed process loses both its lease and its metrics. Only for these names do we know that a lease and a target
+  // are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
     source: [alertNamed("LeaderMissing"), NOTIFIES, ["owner_name", "=", name]],
     target: [alertNamed("TargetDown"), WARNING, ["target", "=", name]],

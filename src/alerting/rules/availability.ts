@@ -1,3 +1,8 @@
+// Alerts when a program has no working replica.
+//
+// `up` alone isn't enough: a standby is up while nobody holds the lease, and a crashing pod is up between crashes. So
+// each process gets a health score, and the alert fires if even the best one is below 3. A program that was scaled to
+// zero also has no replicas, so another rule records which ones should be running.
 import { crashLoops, INSTANCE, JOB, LEADER, PROGRAM_IN_JOB, PROGRAM_INFO, scraped, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
 import { PROGRAM_CUT_OFF } from "./api-server-faults.ts";
@@ -5,7 +10,10 @@ import type { RuleGroup } from "./definition.ts";
 import { ABOUT_PROGRAM, LAST_SEEN, NAMES, PROCESSES, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
 
-/** For how long a program without `up` counts as down after its last sample. */
+/**
+ * How long a program without an `up` series counts as down after its last sample. After that, we assume that it was
+ * removed.
+ */
 const VANISHED_MINUTES = 60;
 
 const CRASHING = "instance:stalewatch_internal_crashing:group";

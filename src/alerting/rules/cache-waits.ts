@@ -1,5 +1,8 @@
-// Alerts for controllers that skip reconciles or delay reads until their cache contains their own writes. Each alert reads two ranges.
-// The short one finds a lasting lag within minutes, and forgets a burst before `for` has passed. The long one finds recurring waits.
+// Alerts for controllers that skip reconciles or delay reads until their cache has their own writes.
+//
+// Each alert reads two ranges. The short one catches a lasting lag within minutes, and forgets a single burst before
+// `for` has passed. The long one catches a cache that falls behind again and again, but never for long enough to fire
+// on the short one.
 import { ADVICE } from "../../library/cache/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../lag/targets/index.ts";
 import { INSTANCE, queueAsController, RECONCILES } from "../definitions.ts";
@@ -12,7 +15,7 @@ import { ofAlerted, perProgram, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 export const SKIPS = "controller:stale_sync_skips:total";
-/** The sidecar's rules record it. */
+/** Recorded by the sidecar's rules. */
 export const FRESH_CONTROLLERS = "controller:stalewatch_internal_fresh:group";
 
 const ATTEMPTS = "controller:stalewatch_internal_attempts:total";
@@ -24,7 +27,7 @@ const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait:mean15m";
 
 const IN_PROCESS: string = `${INSTANCE}, controller`;
 
-/** The counters of skips of all known programs, with the labels of the library. */
+/** The skip counters of all known programs, relabeled to match our library's. */
 const SKIP_COUNTERS: readonly string[] = [
   "stale_sync_skips_total",
   'label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")',
@@ -38,8 +41,9 @@ function skippedShare(range: string, minimum: number): string {
 }
 
 /**
- * Selects the series of the long range that have been above the threshold in each of the last minutes. A steady wait is left to the short
- * range, which has raised the alert within 8 minutes unless the user has changed `for`, and which ends it sooner after the repair.
+ * Selects the long-range series that were above the threshold in each of the last `minutes`. It leaves a steady wait to
+ * the short range, which fires within 8 minutes and resolves sooner after a fix. With a custom `for`, we can't count on
+ * that, so nothing is left out.
  */
 function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }: Overrides): string {
   const lasting = `${usual} > $threshold
@@ -49,7 +53,10 @@ function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }
   unless max_over_time(count_over_time((${recent} > $threshold)[450s:1m])[15m:1m]) >= 8`;
 }
 
-/** Scrapes miss the end of a wait, and the mean includes short waits, so either one counts. */
+/**
+ * Either measure counts, because each underestimates: scrapes miss the end of a wait, and the mean includes short
+ * waits.
+ */
 const LONG_WAITS: string = `
   increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > ${BUDGET_SECONDS}
   or max_over_time(${LONGEST_WAIT}[3m]) > ${BUDGET_SECONDS}

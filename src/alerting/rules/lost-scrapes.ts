@@ -1,16 +1,25 @@
-// When a scrape fails, Prometheus marks all series of the target as stale. A rule that read them directly would restart its `for`.
+// Ways to read a series that survive a failed scrape.
+//
+// When a scrape fails, Prometheus marks all of the target's series as stale. A rule that read them directly would
+// restart its `for`, so one lost scrape could resolve an alert, or keep it from ever firing.
 
-/** Reads the latest value of a gauge that its process always exports. */
+/** Reads the latest value of a gauge that its process always exports, tolerating a gap of up to five minutes. */
 export function last(selector: string): string {
   return `last_over_time(${selector}[5m])`;
 }
 
-/** Reads series whose end means something. The range is just long enough to bridge one lost scrape at an interval of a minute. */
+/**
+ * Reads series whose disappearance matters, so the range is only long enough to bridge one lost scrape at a one-minute
+ * interval.
+ */
 export function recent(selector: string): string {
   return `last_over_time(${selector}[150s])`;
 }
 
-/** Reads series that the sidecar exports only while they apply. Their last values count only while that sidecar isn't scraped. */
+/**
+ * Reads series that the sidecar exports only while they apply. We fall back to their last values only while the
+ * sidecar's own scrapes fail, so a series that really ended is gone at once.
+ */
 export function fromSidecar(selector: string): string {
   return `(
   ${selector}

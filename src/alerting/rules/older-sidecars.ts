@@ -1,4 +1,8 @@
 // A fleet may get new rules before all of its sidecars are upgraded, and its Job alerts must not go silent in between.
+//
+// Sidecars up to 0.7.0 export findings, but don't decide which alerts they raise. We recognize them by their lack of
+// `stalewatch_installed_timestamp_seconds`, and make that decision in PromQL instead. A symptom stays quiet for ten
+// minutes after it last had a cause, as it does in a newer sidecar.
 import { DEFAULT_SCHEDULER, exportedLabelName, JOB_ALERTS, schedulerCause } from "../../cluster/findings/index.ts";
 import { promql, relabel } from "../promql.ts";
 import type { Records } from "./definition.ts";

@@ -1,4 +1,8 @@
-// Alerts for what a program with either library reports about its own caches and watches.
+// Alerts on what a program that uses either library reports about its own caches and watches.
+//
+// The reason decides how soon a stalled cache pages. A missing permission won't fix itself, so it pages within minutes.
+// An unreachable API server may just be restarting, so that state has to last longer. Each rule's `why` explains its
+// ranges.
 import { ADVICE } from "../../library/cache/index.ts";
 import { INSTANCE } from "../definitions.ts";
 import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
@@ -19,10 +23,16 @@ const BROKEN: string = `${OWN_STATE}{state=~"stalled|never_synced"}`;
 const LAGGING: string = `${OWN_STATE}{state="lagging"}`;
 const SILENT_WATCHES = 'stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}';
 
-/** Reasons that often end by themselves: a restart of the API server, with or without a proxy before it, and a long first list. */
+/**
+ * Reasons that often clear on their own: an API server restart, with or without a proxy in front, and a slow first
+ * list.
+ */
 const TRANSIENT = "unreachable|server_error|listing";
 
-/** A user who has raised the threshold accepts a missing write up to that age, even if the library calls the cache stalled for it. */
+/**
+ * Honors a raised threshold: the user accepts a write that has been missing for up to that long, even if the library
+ * already calls the cache stalled because of it.
+ */
 function unlessExcused(threshold: number, missingSeconds: number): string {
   if (threshold <= STALLED_SECONDS) return "";
   return `
@@ -33,9 +43,10 @@ function unlessExcused(threshold: number, missingSeconds: number): string {
 }
 
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
-  // With the default `for`, this is longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
+  // With the default `for`, this outlasts an API server restart, and the time for which libraries up to 0.6.0 keep
+  // reporting the state after a fix.
   const range = hasOwnFor ? "270s" : "510s";
-  // This ends the alert soon after the repair, but could keep restarting a longer `for`.
+  // This resolves the alert soon after a fix. We omit it with a custom `for`, which it could keep restarting.
   const stillSilent = hasOwnFor ? "" : `\n      and increase(${SILENT_WATCHES}[5m]) > 0`;
   const signs = `(
   (
@@ -86,7 +97,7 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   expr: stalledWatches(),
   exprWith: stalledWatches,
   threshold: { value: STALLED_SECONDS, unit: "seconds" },
-  // Longer than a cache is stalled that heals within 2 minutes. The notification arrives within 3 minutes of the state.
+  // Long enough that a cache that heals within 2 minutes doesn't page. A lasting stall still notifies within 3 minutes.
   for: "1m",
   heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",

@@ -1,5 +1,9 @@
 // The sidecar knows a program by a name or a lease, and Prometheus by its namespace and scrape job. These rules give the sidecar's alerts
 // the `program_id` of the program's own alerts, so that Alertmanager can tell that both are about the same program.
+//
+// For example, the sidecar may report "cert-manager", while Prometheus scrapes the job "cert-manager-metrics". We
+// record every name that each program might go by, and match on those. A name is remembered for a day, so that a dead
+// program still matches. One that fits several programs matches none.
 import { targetProgramInfo } from "../../lag/targets/index.ts";
 import { INSTANCE, LEADER, queueAsController, WORKERS } from "../definitions.ts";
 import { copyLabel, promql, relabel } from "../promql.ts";
