@@ -59,6 +59,15 @@ function trialPartRule(part: string, level: number): OxlintOverride {
   return { files: [`src/race/trial/${part}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
 
+/** `doctor` examines the sidecar, so unlike the rest of cli/ it has no use for the demo or the race detector. */
+const doctorRule: OxlintOverride = {
+  ...layerRule(
+    "cli",
+    folders.filter((folder) => !/^(cli$|demo$|race\/)/.test(folder)),
+  ),
+  files: ["src/cli/doctor/**"],
+};
+
 const outsideLibrary = {
   regex: `^\\.\\.?/(${outsideFolders.join("|")}|testing|examples)/`,
   message: "the entry points of the library import only from library/",
@@ -76,6 +85,7 @@ const layerRules: OxlintOverride[] = [
     ]);
   }),
   ...TRIAL_PARTS.map(trialPartRule),
+  doctorRule,
   // The embedded API server stands beside the stack.
   layerRule("testing", ["race/trial", "library/kube", "library/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },
