@@ -77,8 +77,9 @@ function template(name: string, switches: Switches, make: (settings: RuleSetting
     combinations.push(...combinations.map((settings) => ({ ...settings, ...on })));
   }
   const variants = combinations.map((settings) => JSON.parse(JSON.stringify(make(settings))) as unknown);
+  const source = name === "dashboards" ? "src/dashboards" : "src/alerting";
   return [
-    "{{/* Generated from src/alerting: npm run generate. Changes made here are lost. */}}",
+    `{{/* Generated from ${source}: npm run generate. Changes made here are lost. */}}`,
     `{{- define "stalewatch.generated.${name}" -}}`,
     ...merge("generated: ", variants, Object.keys(switches), ""),
     "{{- end }}\n",

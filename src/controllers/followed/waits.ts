@@ -64,8 +64,8 @@ const NEVER = Number.NEGATIVE_INFINITY;
  * A write that doesn't react to a change proves less, because it may come from a timer while the watch is dead.
  *
  * An object's open changes end when it no longer needs a reconcile, is paused, or is removed. The times of the
- * controller's last activity never expire. profiles/rules/ decides which open changes count as waits. All times are
- * wall time in milliseconds.
+ * controller's last activity never expire. cluster/profiles/rules/ decides which open changes count as waits. All
+ * times are wall time in milliseconds.
  */
 export class Waits {
   readonly type: ProfiledType;

@@ -1,4 +1,4 @@
-// What a finding says about a refusal, and which steps it gives. grants.test.ts tests the advice from a dump.
+// What a finding says about a refusal, and which steps it gives. grant.test.ts tests the advice from a dump.
 import { describe, expect, it } from "vitest";
 import type { CauseText } from "../../../src/controllers/causes/cause-text.ts";
 import { adviseGrant } from "../../../src/controllers/causes/grant.ts";

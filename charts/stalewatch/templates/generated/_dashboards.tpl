@@ -1,4 +1,4 @@
-{{/* Generated from src/alerting: npm run generate. Changes made here are lost. */}}
+{{/* Generated from src/dashboards: npm run generate. Changes made here are lost. */}}
 {{- define "stalewatch.generated.dashboards" -}}
 generated: {
   "stalewatch-jobs.json": {

@@ -30,7 +30,7 @@ export interface ResponseBodyOptions {
  * interval, we also hold back what arrives until the interval ends (see batch.ts).
  *
  * We keep reading the socket while we hold data back. After a quiet period, the API server only buffers 20 events per
- * watch, and ends the watch if they wait for 100 ms (test/weekly/burst.test.ts).
+ * watch, and ends the watch if they wait for 100 ms (test/long/alone/burst.test.ts).
  */
 export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined> {
   readonly #controller: Dispatcher.DispatchController;

@@ -1,6 +1,6 @@
 // Cron-table prints the schedules of the cron library in kube-controller-manager, as a fixture for tests:
 //
-//	cd tools/real-components && go run ./cmd/cron-table > ../../test/monitor/objects/cron-table.jsonl
+//	cd tools/real-components && go run ./cmd/cron-table > ../../test/cluster/objects/cronjob/cron-table.jsonl
 package main
 
 import (
