@@ -7,15 +7,7 @@
 export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
-export {
-  alertedCause,
-  causeLabel,
-  JOB_ALERTS,
-  exportedLabelName,
-  messageLabel,
-  ownerLabelName,
-  ownerLabelValue,
-} from "./labels.ts";
+export * from "./labels.ts";
 export * from "./log.ts";
 export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
@@ -32,16 +24,7 @@ export {
 } from "./root-causes.ts";
 export { identifier, kubectl, shellQuoted, shell } from "./shell.ts";
 export * from "./since.ts";
-export {
-  countJobs,
-  jobsNamedBy,
-  jobResult,
-  countPending,
-  type FindingGroup,
-  groupByCause,
-  type JobCounts,
-  ObjectCounts,
-} from "./summary.ts";
+export * from "./summary.ts";
 export * from "./text.ts";
 export * from "./thresholds.ts";
 export { parseWorkloadKey, workloadKeyOf } from "./workload-key.ts";

@@ -37,7 +37,7 @@ export {
   exitEventMessage,
 } from "./pod/container-exit.ts";
 export { isTimeZone, CronSchedule } from "./cronjob/cron-schedule.ts";
-export { type CronJobRun, toRun, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
+export { type CronJobRun, latestMs, toRun, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
 export {
   type ActiveRun,
   activeRuns,
@@ -77,16 +77,7 @@ export {
   renewedAt,
 } from "./cluster/lease.ts";
 export { entryOfEvent, type PodStage, type TimelineEntry } from "./pod/timeline-entries.ts";
-export {
-  graceEndOf,
-  inGraceUntil,
-  isTerminating,
-  lingeringFacts,
-  lingeringLine,
-  type LingeringPod,
-  lingeringPods,
-  nextGraceEnd,
-} from "./pod/lingering.ts";
+export * from "./pod/lingering.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./job/manual-selector.ts";
 export { followScheduleWrites, noteScheduleWrite } from "./cronjob/schedule-writes.ts";
 export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./cronjob/overdue-run.ts";
@@ -111,19 +102,7 @@ export {
   ownerWait,
 } from "./owners/owner.ts";
 export { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type OwnerSchedule } from "./owners/rules.ts";
-export {
-  announcedNode,
-  eventLine,
-  type EventList,
-  gistOf,
-  imagePullWork,
-  firstMs,
-  lastMs,
-  latestFirst,
-  lookupFrom,
-  MAX_EVENTS_AGE_MS,
-  SLOW_WORK_MS,
-} from "./pod/events.ts";
+export * from "./pod/events.ts";
 export { decisiveFailure, failureOf, lastFailureIn, removedLast } from "./pod/failure.ts";
 export { lostNodeOf, nextNodeCheck } from "./pod/lost-node.ts";
 export { nodeClause, nodeOf, suspectNode } from "./pod/node.ts";
@@ -147,15 +126,7 @@ export {
   unschedulablePods,
 } from "./pod/pod.ts";
 export * from "./job/rejected-pods.ts";
-export {
-  EVENTS_SETTLE_MS,
-  eventsOfName,
-  evictionsOf,
-  findFailureEvent,
-  ROUTINE_REASONS,
-  stemOf,
-  stemOfEvent,
-} from "./job/run-events.ts";
+export * from "./job/run-events.ts";
 export { comparableDurations, historyAround, historyOf, jobsOfWorkload, runsOf } from "./job/run-history.ts";
 export { graceByRecord, graceBySchedule, isFrequent } from "./job/rhythm.ts";
 export { type FinishedRun, RecordOfRuns, type SavedRuns, toFinishedRun } from "./job/run-record.ts";
@@ -168,20 +139,11 @@ export {
   ownerByPattern,
   workloadOf,
 } from "./job/workload.ts";
-export { latestMs } from "./cronjob/cronjob-run.ts";
 export { ClusterSnapshot } from "./cluster/snapshot.ts";
 export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
 export { hasWaitedForRoom, allowForQueue } from "./job/scheduling-wait.ts";
-export {
-  type EndedRun,
-  failedRunIn,
-  mainContainerOf,
-  runningLogIn,
-  succeededLogIn,
-  stoppedRunIn,
-  unfinishedLog,
-} from "./pod/logs.ts";
+export * from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { atOrigin, unitOf } from "./causes/rule.ts";

@@ -25,16 +25,7 @@ export { failAlike, type FailureMessage, failureMessage } from "./failure-messag
 export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";
-export {
-  allProfiles,
-  checkProfile,
-  digestResource,
-  profiledType,
-  type ProfiledType,
-  profileFor,
-  type ServedApiType,
-  usualPluralOf,
-} from "./profiled-type.ts";
+export * from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
 export { mayWait, waitsAmong } from "./rules/apply.ts";
 export { BURST_MS, countedFrom, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";

@@ -42,15 +42,7 @@ export type {
   ObjectToConfirm,
 } from "./source.ts";
 export { sortedByType, type Unchecked, type UnreadableType, whyNotInNamespaces } from "./unchecked.ts";
-export {
-  describeUndecodable,
-  countsPods,
-  pluralOf,
-  type Unread,
-  unreadIn,
-  unreadOfCronJobs,
-  UnreadParts,
-} from "./unread.ts";
+export * from "./unread.ts";
 export { type CacheHealth, staleness } from "./watched/cache-health.ts";
 export { CachedObjects, type CacheLateness, type CacheReader } from "./watched/cached-objects.ts";
 export { isExpected } from "./watched/checked-caches.ts";

@@ -6,14 +6,7 @@ export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
 export { BoundedMap, countLeading, getOrCreate, omitUndefined, oncePerKey, recordOf } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
-export {
-  exactDuration,
-  formatDuration,
-  parseDuration,
-  parseGoDuration,
-  roundedDuration,
-  spacedDuration,
-} from "./duration.ts";
+export * from "./duration.ts";
 export {
   type Clock,
   Deadline,
@@ -45,30 +38,7 @@ export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
 export { base64Remedy, isDenial, redactSecretText, withoutQuotedSecret } from "./secret-text.ts";
 export { TimeSlices } from "./time-slices.ts";
 export { Supervisor } from "./supervisor.ts";
-export {
-  type Attributes,
-  type AttributeValue,
-  type Counter,
-  type Family,
-  FieldsLog,
-  type Gauge,
-  type Histogram,
-  inSpan,
-  type LabelValues,
-  type Log,
-  type LogFields,
-  type Meter,
-  type MetricDefinition,
-  noopLog,
-  noopMeter,
-  noopTracer,
-  type Span,
-  type SpanContext,
-  spanFields,
-  type SpanLink,
-  type SpanOptions,
-  type Tracer,
-} from "./telemetry.ts";
+export * from "./telemetry.ts";
 export { bareValue, compareText, CURLY_QUOTED, inCurlyQuotes, pluralize, similarName } from "./text.ts";
 export { formatTime, parseTime } from "./time.ts";
 export { TokenBucket } from "./token-bucket.ts";

@@ -44,15 +44,7 @@ export { type Lead, LeaderElector, type LeaderElectorOptions, LeadershipLostErro
 export type { LeaderElectionOptions } from "./election/leadership.ts";
 export type { EventType } from "./event-correlator.ts";
 export { EventRecorder, type EventRecorderOptions } from "./event-recorder.ts";
-export {
-  addFinalizer,
-  type ControllerCache,
-  controllerRef,
-  hasFinalizer,
-  removeFinalizer,
-  resolveController,
-  setOwner,
-} from "./metadata.ts";
+export * from "./metadata.ts";
 export {
   cacheLateWrite,
   cacheMissingWrite,

@@ -76,16 +76,7 @@ export * from "./built-in/workloads.ts";
 export { Availability, type Outage, outageOf } from "./outage.ts";
 export { isGone } from "./requests.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
-export {
-  describeDiscoveryError,
-  describeNotServed,
-  type DiscoveredResource,
-  discoveryErrorOf,
-  findServed,
-  isWatchable,
-  type ServedTypes,
-  type UnreadVersion,
-} from "./served-types.ts";
+export * from "./served-types.ts";
 export { proxiedAgents } from "./transport/proxied-agents.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {

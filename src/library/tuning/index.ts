@@ -8,16 +8,7 @@ export type { Backlog, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 export { asChange } from "./settings.ts";
 export { DEFAULT_MAX_WAIT_SECONDS } from "./wait.ts";
 export { cacheName, type RecentWaits } from "./cache-limit.ts";
-export {
-  type Inputs,
-  inputsFrom,
-  type Measurement,
-  missingHistory,
-  type Program,
-  ROUND_OF_REQUEUES,
-  type Values,
-  valuesOf,
-} from "./inputs.ts";
+export * from "./inputs.ts";
 export type { LedgerEntry } from "./ledger.ts";
 export { type Limit, type Present, type Pressure, type ProcessUse, THROTTLED_SHARE, type WorkerTime } from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";

@@ -7,17 +7,7 @@
 // Start with trial.ts: `play/` plays the runs that `judge/` asks for, and `report/` turns their records into the result. Each of these imports
 // only those before it. Below them, `simulation/` replaces the controllers of a cluster, and `cluster/` talks to its API server.
 export { causesOf, fitsGlob, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
-export type {
-  Exercised,
-  FactKind,
-  NotTried,
-  Race,
-  RaceDifference,
-  RaceMoment,
-  RaceResult,
-  SampleState,
-  SceneName,
-} from "./result.ts";
+export type * from "./result.ts";
 export {
   Api,
   fieldsAt,

@@ -2,13 +2,5 @@
 export { errorFirst, logSentence, WHY_NO_LOG, withLogLine } from "../log.ts";
 export { logLines } from "./log-lines.ts";
 export { packFindings, unpackFindings } from "./packing.ts";
-export {
-  type FindingsState,
-  type ObjectName,
-  openProblem,
-  ownerIdOf,
-  type PageFindings,
-  type PageProblem,
-  type ProblemList,
-} from "./problems.ts";
+export * from "./problems.ts";
 export { parseWorkloadKey, workloadKeyOf } from "../workload-key.ts";

@@ -9,9 +9,8 @@ import {
 import { annotationNames } from "../cluster/annotations.ts";
 import { type ClusterView, lookupResources, type KueueWorkload } from "../cluster/cluster-view.ts";
 import { bySince, type Since } from "../../findings/index.ts";
-import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
+import { byOldest, conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
 import { byPodName, podCreated } from "../pod/pod.ts";
-import { byOldest } from "./job.ts";
 
 /** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
 const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
