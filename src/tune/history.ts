@@ -44,6 +44,10 @@ import {
 import { measureWait } from "./waits.ts";
 import { lastWorkerIncrease } from "./worker-increase.ts";
 
+/**
+ * Also the `source` of an inferred sync period. cli/tables/tune.ts and library/tuning recognize a guess by this name or
+ * its "workqueue_" prefix.
+ */
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
 const STILL_LISTING =
@@ -418,6 +422,7 @@ function withoutRequeues(
   return Math.max(0, addsPerSecond - objects / requeueAfterSeconds);
 }
 
+/** Returns an entry for `Measurement.missing`. The CLI parses these sentences, so read the rules there first. */
 function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undefined, perPeriod: number): string {
   if (perPeriod > 1) {
     return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;

@@ -307,7 +307,13 @@ export const slowpathTotal: MetricDefinition<"name"> = {
   stability: "ALPHA",
 };
 
-/** Families about the writes of a controller, and about what they show. */
+/**
+ * The families that the sidecar's `readOnlyMeter` suppresses for its own controllers, which never write. Despite the
+ * name, they also cover cache state, audits, cache size and recovered triggers.
+ *
+ * `readWaits` isn't listed, but the sidecar doesn't export it either, because it only gets a series once a read finds
+ * one of the process's own writes missing from a cache.
+ */
 export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,

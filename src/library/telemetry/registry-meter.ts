@@ -1,9 +1,13 @@
 // The Meter behind /metrics. prom-client formats most of the output, but we keep the values ourselves, because its
-// label lookups are too slow for every reconcile.
+// label lookups are too slow for every reconcile. Where a value lives depends on its family:
+//
+// - A counter or gauge has one `Sum` per series, which is copied into prom-client when the family is rendered.
+// - A histogram has `BucketCounts`. prom-client only knows its series and exemplars, and we overwrite its numbers.
+// - A per-object counter or gauge has a `SeriesTable`, which renders itself. A per-object histogram is stored like any
+//   other histogram, although its number of series is limited too.
 //
 // Incrementing a counter only updates a number and discards that family's cached text. The next scrape renders the
-// families that changed, and reuses the bytes of the rest. Per-object families go into a SeriesTable instead. A series
-// lasts until its owner removes it.
+// families that changed, and reuses the bytes of the rest. A series lasts until its owner removes it.
 import * as client from "prom-client";
 import {
   type Clock,
@@ -66,6 +70,9 @@ export class RegistryMeter implements Meter {
   /**
    * Our own exemplars, which replace prom-client's. It would use the system time instead of our clock, and a counter's
    * total instead of its increase.
+   *
+   * They're matched by identity: `#data` gives prom-client an exemplar's `labelSet` object, and `valuesOf` looks up the
+   * object that comes back with a sample. Copying a label set on the way would lose the exemplar.
    */
   readonly #exemplars: WeakMap<LabelSet, Exemplar> = new WeakMap();
 
@@ -100,7 +107,10 @@ export class RegistryMeter implements Meter {
     while (!steps.next().done);
   }
 
-  /** Returns undefined for a family with per-object series. */
+  /**
+   * Returns a family's samples, with our bucket counts and exemplars. Undefined if prom-client doesn't have the family,
+   * as with per-object counters and gauges. It does have per-object histograms.
+   */
   protected async valuesOf(name: string): Promise<FamilyValues | undefined> {
     const family: FamilyValues | undefined = await this.#registry.getSingleMetric(name)?.get();
     const withExemplar = (sample: SampleValue): SampleValue =>

@@ -9,6 +9,20 @@ import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
 import { findMissedWait } from "./wait.ts";
 
+/** Below this many reconciles per second, the largest cause isn't worth questioning. */
+const NOTABLE_RATE = 1;
+/** Above this share of all reconciles, one watch triggers "nearly all" of the work. */
+const DOMINANT_SHARE = 0.8;
+/** From this many writes per reconcile, "nearly every reconcile writes", as it would in a loop. */
+const LOOP_WRITES_PER_RECONCILE = 0.8;
+/**
+ * A loop is only suspected from this many reconciles per second. Leader election alone writes every two seconds, which
+ * would look like a loop in a controller that rarely reconciles.
+ */
+const MIN_LOOP_RATE = 0.75;
+/** Below this many writes per reconcile, a noisy watch is a likelier explanation than a loop. */
+const FEW_WRITES_PER_RECONCILE = 0.5;
+
 export function listChecks(situation: Situation, plan: Plan): readonly string[] {
   const { remedy, limit, waste, sizing } = plan;
   const { loopingObjects } = situation.measurement;
@@ -17,7 +31,7 @@ export function listChecks(situation: Situation, plan: Plan): readonly string[] 
     : "add workers instead, but only if objects keep waiting";
   return [
     describeHiddenCause(situation, plan),
-    unclearChanges(situation, plan),
+    describeUnclearChanges(situation, plan),
     sizing?.basis === "wait" &&
       isOf(situation.largest, "events") &&
       `Most of its work is triggered by events from ${situation.largest?.name}. If those don't matter, filter that watch instead.`,
@@ -25,12 +39,12 @@ export function listChecks(situation: Situation, plan: Plan): readonly string[] 
     remedy === "skip-own-writes" &&
       !loopingObjects &&
       `No write loop has been detected yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
-    (limit === null || limit === "workers") && needlessWork(situation),
-    ...risksOfPeriod(situation, plan),
+    (limit === null || limit === "workers") && describeNeedlessWork(situation),
+    ...listPeriodRisks(situation, plan),
   ].filter((text) => text !== false);
 }
 
-function risksOfPeriod({ inputs }: Situation, { remedy, periodSeconds = 0 }: Plan): readonly (string | false)[] {
+function listPeriodRisks({ inputs }: Situation, { remedy, periodSeconds = 0 }: Plan): readonly (string | false)[] {
   if (remedy === null || periodSeconds <= (inputs.syncPeriodSeconds?.value ?? 0)) return [];
   return [
     !inputs.repairWithinSeconds &&
@@ -47,23 +61,24 @@ function addsCapacity({ remedy, qps }: Plan): boolean {
  * Warns about changes to core types. Most of those have no generation, so even our library can't tell whether an update
  * matters.
  */
-function unclearChanges({ largest }: Situation, plan: Plan): string | false {
+function describeUnclearChanges({ largest }: Situation, plan: Plan): string | false {
   return (
     isOf(largest, "changes") &&
     addsCapacity(plan) &&
+    // A core type has no group, so no dot: "configmaps", but "jobs.batch". `=== false` also rules out an unknown type.
     largest?.name?.includes(".") === false &&
     `Most core types have no generation, so any update of ${largest?.name} counts as a change. If most of them don't matter, filter them instead.`
   );
 }
 
 /** Work that the workers can do, but that is often a mistake. */
-function needlessWork({ largest, ledger }: Situation): string | false {
-  if (!largest || largest.reconcilesPerSecond < 1) return false;
+function describeNeedlessWork({ largest, ledger }: Situation): string | false {
+  if (!largest || largest.reconcilesPerSecond < NOTABLE_RATE) return false;
   const { intervalSeconds, reconcilesPerSecond, name } = largest;
   const rate = `${amount(reconcilesPerSecond)} reconciles per second`;
   if (intervalSeconds !== null && intervalSeconds < RESTFUL_SECONDS)
     return `The ${name} interval requeues every ${roundedDuration(intervalSeconds)}, which adds up to ${rate}. If it retries a failure or waits for something, back off instead.`;
-  const isMost = reconcilesPerSecond > 0.8 * sumOf(ledger.entries, (entry) => entry.reconcilesPerSecond);
+  const isMost = reconcilesPerSecond > DOMINANT_SHARE * sumOf(ledger.entries, (entry) => entry.reconcilesPerSecond);
   return (
     isMost &&
     isOf(largest, "events") &&
@@ -84,20 +99,24 @@ const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 export function describeHiddenCause(situation: Situation, plan: Plan): string | false {
   const { measurement, largest } = situation;
   const { pressure, loopingObjects } = measurement;
+  // An entry only has a `name` if a library has attributed the work, and then its cause isn't hidden.
   if (!pressure || !isSteady(situation, plan) || !largest?.causes.includes("changes") || largest.name !== null)
     return false;
   const { writesPerSecond } = pressure.process;
-  const writes = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
+  // NaN if writes aren't measured, which fails both comparisons below. We then don't suspect a loop on our own, but
+  // still warn about one before adding capacity.
+  const writesPerReconcile = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
   const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
   const start = `Without ${lacking}, real changes look just like`;
   const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If objects keep being updated while nobody edits them, skip unchanged writes`;
   if (!addsCapacity(plan)) {
-    // Leader election alone writes every two seconds, which would look like a loop in a controller that rarely
-    // reconciles.
-    const isSuspect = plan.remedy === null && writes >= 0.8 && pressure.reconcilesPerSecond >= 0.75;
+    const isSuspect =
+      plan.remedy === null &&
+      writesPerReconcile >= LOOP_WRITES_PER_RECONCILE &&
+      pressure.reconcilesPerSecond >= MIN_LOOP_RATE;
     return isSuspect && `Nearly every reconcile writes. ${loop}.`;
   }
-  return writes < 0.5
+  return writesPerReconcile < FEW_WRITES_PER_RECONCILE
     ? `${start} a noisy watch. To tell them apart, ${WATCH} for each watched type. If one changes far more often than it needs reconciling, filter that watch instead.`
     : `${loop} instead, because more capacity would only write more.`;
 }

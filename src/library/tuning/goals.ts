@@ -1,4 +1,8 @@
-// Reports each goal as met, missed or not checked, so that no flag is ever ignored without a word.
+// Reports each goal as met, missed or not checked, so that no flag is ever silently ignored.
+//
+// A goal is only met if the measurements could have shown a miss. With `--repair-within 10m` and a 5m sync period that
+// we merely inferred from bursts, for example, the result is "not checked", and the reason says which flag would settle
+// it.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { Goal, State, ReportedWait } from "./report.ts";
 import { findCallRate, findOverspending } from "./calls.ts";
@@ -37,6 +41,9 @@ export function reportWait({ measurement: { wait }, values }: Situation): Report
   };
 }
 
+/**
+ * Judges --max-wait. A measured miss counts even if a rate limiter hides part of the wait, but a short wait doesn't.
+ */
 function judgeWait(situation: Situation, state: State | null): Judgement {
   const { measurement, values } = situation;
   const { wait, load } = measurement;
@@ -57,6 +64,7 @@ function judgeWait(situation: Situation, state: State | null): Judgement {
   return wait.worst ? met() : notChecked("No change has reached a worker.");
 }
 
+/** Judges --call-budget. If we only assume one call per reconcile, the budget can be missed, but never met. */
 function judgeCalls(situation: Situation): Judgement {
   const { measurement, values, workers } = situation;
   const { callBudgetPerSecond: budget = Infinity, callBudgetWindowSeconds: window = 1 } = values;
@@ -83,12 +91,14 @@ function judgeCalls(situation: Situation): Judgement {
   );
 }
 
+/** Whether some periodic work is frequent enough, or most reconciles requeue at an interval that we don't know. */
 function mayPollWithin(situation: Situation, limit: number): boolean {
   const { measurement, values } = situation;
   if (periodicWork(situation, undefined).some(({ seconds }) => seconds <= limit)) return true;
   return values.requeueAfterSeconds === undefined && (measurement.pressure?.requeueShare ?? 0) >= 0.5;
 }
 
+/** Judges --repair-within. Either requeues or resyncs can meet it, as long as the queue drains. */
 function judgeRepair(situation: Situation, limit: number): Judgement {
   const { measurement, values } = situation;
   const { syncPeriodSeconds: period, requeueAfterSeconds: interval = Infinity } = values;

@@ -26,7 +26,13 @@ export interface Values extends Workload {
   readonly externalDrift: boolean;
 }
 
-/** Values with their source: "flag", "assumed", or what was measured. */
+/**
+ * Values with their source: "flag", "assumed", or what was measured.
+ *
+ * A source isn't just a label, because code here and in cli/tables matches on it. For example, a sync period whose
+ * source starts with "workqueue_" was inferred from bursts, so it's presented as a guess. Search for a source, and for
+ * its prefix, before you rename it.
+ */
 export type Inputs = {
   readonly [K in keyof Values]?: { readonly value: NonNullable<Values[K]>; readonly source: string };
 };
@@ -40,7 +46,13 @@ export type Program = "ack" | "azure-service-operator";
 /** The known facts about a controller. */
 export interface Measurement {
   readonly inputs: Inputs;
-  /** Why the inputs cannot be trusted, and what to do: one entry each. With any, there is no recommendation. */
+  /**
+   * Why the inputs cannot be trusted, and what to do: one entry each. With any, the sync period isn't rated.
+   *
+   * The CLI parses these sentences. cli/tables/ranking.ts shows the first one up to its first period, colon or
+   * semicolon, so start with the name of what's missing. cli/tables/tune.ts tells users to set the flags that they
+   * mention, such as --objects, so don't mention one for another reason.
+   */
   readonly missing: readonly string[];
   /** If several controllers have the name: label matchers that select one each. */
   readonly selectors?: readonly string[];

@@ -1,3 +1,8 @@
+// Knows how well-known programs are configured, so that advice comes as a line that their users can paste.
+//
+// For example, more workers for the `kustomization` queue is `--concurrent=8` in Flux, while an unrecognized operator
+// gets a line of Go. An entry can also supply defaults that metrics don't show, such as the client's rate limit. To add
+// a program, add its queue names to `KNOWN`, and its defaults to docs/reference/tune.md.
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Program, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 
@@ -257,6 +262,11 @@ function crossplaneQps(rate: number): string {
   return `# The client needs a --max-reconcile-rate of at least ${Math.ceil(rate / 5)}.`;
 }
 
+/**
+ * Identifies the program. The first match wins: our TypeScript library, recognized by its spread-out resyncs, then a
+ * program recognized by its metrics, a queue of kube-controller-manager, and a name in `KNOWN`. Anything else counts as
+ * controller-runtime, unless its workers were inferred from a workqueue metric, which suggests plain client-go.
+ */
 export function settingsOf(controller: string, { inputs, kubernetesMinor, program }: Measurement): Settings {
   const { resync, workers } = inputs;
   if (resync?.value === "spread") return LIBRARY;
@@ -282,7 +292,10 @@ export function withClientLimit(values: Values, { clientFactors }: Settings): Va
   return { ...values, kubeApiQps: kubeApiQps * clientFactors.qps, kubeApiBurst: kubeApiBurst * clientFactors.burst };
 }
 
-/** Counts the two reconciles of a requeue as one. Measurements take the second for another object, or for a change. */
+/**
+ * For a program that `reconcilesTwice`, counts both reconciles of a requeue as one that takes twice as long. The
+ * measurements mistake the second one for another object or for a change, so this corrects whichever was inflated.
+ */
 export function perObject(inputs: Inputs, { reconcilesTwice }: Settings): Inputs {
   const { objects, changeSeconds, changesPerSecond: changes, requeueAfterSeconds: interval } = inputs;
   if (!reconcilesTwice || !objects || !changeSeconds || !changes || !interval) return inputs;

@@ -1,4 +1,7 @@
-// The sentences with which the model explains a period.
+// Explains the rating of a sync period, which period.ts has worked out.
+//
+// If some period is safe, the reasons say how long a resync takes, how busy the workers would be, and how soon a lost
+// event would be noticed. If none is (there's no `range`), they say how many workers or what rate limit it would take.
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { findWorkerLimit } from "./capacity.ts";
 import { ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
@@ -91,6 +94,7 @@ function drainReason({ values, today, behavior }: RatedPeriod, measured: number 
 function loadReason(situation: Situation, { values, seconds: period, today }: RatedPeriod): string {
   const most = findWorkerLimit(situation).count;
   const { utilization, drainSeconds } = predict(values, period);
+  // Just below the shortest safe period, the demand shows whether the client's rate limit is what runs out.
   const isThrottled = demandAt(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
   const blocksChanges = values.resync === "batch" && !values.priorityQueue;
   return [

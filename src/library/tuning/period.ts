@@ -100,7 +100,7 @@ export function isTooShort({ today, seconds, range, safe, behavior }: RatedPerio
   return range !== undefined && today !== undefined && seconds > today && (today < safe || !behavior.drains);
 }
 
-/** Returns why the period can't be rated. */
+/** Returns why the period can't be rated. The CLI parses these sentences: see `Measurement.missing`. */
 export function missingForPeriod(values: Partial<Values>): readonly string[] {
   const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
   if (objects === 0)

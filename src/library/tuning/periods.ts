@@ -20,14 +20,16 @@ export interface ShownPeriods {
   readonly range: string;
 }
 
-/** Rounds the range and the minimum up to usual periods, but not beyond the recommended one. Undefined if there is none. */
+/** Rounds the start of the range and the minimum up to usual periods. Undefined if no period is recommended. */
 export function shownPeriods(advice: Recommendation): ShownPeriods | undefined {
   const { rangeSeconds, recommendedSeconds, shortestSafeSeconds } = advice;
   if (rangeSeconds === null || recommendedSeconds === null) return undefined;
   const [shortest, toSeconds] = rangeSeconds;
+  // Rounding has two ceilings: it never passes the end of the range, and a value at or below the recommended period
+  // never passes that period. A value that's already beyond the range stays as it is, because rounding down is unsafe.
   const roundedUp = (seconds: number): number => {
-    const most = seconds <= recommendedSeconds ? Math.min(recommendedSeconds, toSeconds) : toSeconds;
-    return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(most, seconds));
+    const ceiling = seconds <= recommendedSeconds ? Math.min(recommendedSeconds, toSeconds) : toSeconds;
+    return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(ceiling, seconds));
   };
   const fromSeconds = roundedUp(shortest);
   return {

@@ -1,4 +1,7 @@
-// The evidence, the forecast and the price of a plan.
+// Writes the reasons that `tune --details` lists: the evidence for a plan, its forecast and its trade-off.
+//
+// For a plan to add workers, for example, they say how busy those workers would be, how long the queue has been backed
+// up, and that more workers make more concurrent calls. This file only explains what plan.ts has decided.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { callsOf } from "./calls.ts";
 import { estimateDemand, type Periodic, workersFor } from "./demand.ts";
@@ -22,27 +25,31 @@ export function isAboutWorkers({ remedy, sizing }: Plan): boolean {
   return sizing !== undefined && (remedy === "add-workers" || remedy === "reduce-work" || remedy === "set-timeout");
 }
 
+/**
+ * The order matters: for a `raise-limit` plan without an obstacle, recommendation.ts reuses the last reason as
+ * `missing`.
+ */
 export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
   const { period, measurement } = situation;
   const { obstacle, intervals, limit } = plan;
-  const backlog = backlogOf(measurement.pressure);
+  const backlog = describeBacklog(measurement.pressure);
   const aboutWorkers = isAboutWorkers(plan) ? workerReasons(situation, plan) : [];
   if (period && followsPeriod(situation, plan))
     return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : aboutWorkers)];
   if (plan.fewerWorkers !== undefined) return [...backlog, ...describeRemedy(situation, plan)];
   if (isAboutWorkers(plan)) return [...needReasons(situation, plan), ...backlog, ...aboutWorkers];
-  if (intervals) return [forecastOf(situation, intervals), ...backlog, limitEvidence(situation, plan)];
+  if (intervals) return [describeForecast(situation, intervals), ...backlog, describeLimitEvidence(situation, plan)];
   if (limit === "external" || limit === "call-budget") {
     const within = situation.values.repairWithinSeconds === undefined ? "" : " within --repair-within";
     const none = `No known setting would help: no interval${within} removes enough work. Raise that limit, or make fewer calls.`;
-    return [...backlog, limitEvidence(situation, plan), ruleForUnknownInterval(situation) || none];
+    return [...backlog, describeLimitEvidence(situation, plan), ruleForUnknownInterval(situation) || none];
   }
   return limit === null || !measurement.pressure
     ? []
     : [...backlog, ...describeRemedy(situation, plan)].filter(Boolean);
 }
 
-function backlogOf(pressure: Pressure | undefined): readonly string[] {
+function describeBacklog(pressure: Pressure | undefined): readonly string[] {
   if (!pressure?.isOverloaded) return [];
   const { backlogSeconds, seconds, depth } = pressure;
   const state =
@@ -94,11 +101,13 @@ function workerReasons(situation: Situation, { sizing, intervals, limit }: Plan)
     grows &&
       measurement.pressure?.isOverloaded === true &&
       "Afterwards, the queue should drain. Run this command again a few minutes after the restart: it will tell you if the extra workers haven't helped.",
-    intervals ? `Or reconcile less often. ${forecastOf(situation, intervals)}` : ruleForUnknownInterval(situation),
+    intervals
+      ? `Or reconcile less often. ${describeForecast(situation, intervals)}`
+      : ruleForUnknownInterval(situation),
   ].filter((text) => text !== false);
 }
 
-function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): string {
+function describeForecast({ measurement, values }: Situation, plan: IntervalPlan): string {
   const { changes, workers, busyWorkers, callsPerSecond } = plan;
   // Reconciles that no longer wait for a limit become shorter.
   const busy = `${measurement.workerIncrease?.hasHelped === false ? "at most " : ""}${percent(busyWorkers / workers)}`;
@@ -110,7 +119,7 @@ function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): str
   return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that doesn't trigger an event can go unnoticed for up to ${roundedDuration(longest)}.${caveat}`;
 }
 
-function limitEvidence(situation: Situation, plan: Plan): string {
+function describeLimitEvidence(situation: Situation, plan: Plan): string {
   const { limit } = plan;
   const { measurement, values } = situation;
   const increase = measurement.workerIncrease;
@@ -123,7 +132,10 @@ function limitEvidence(situation: Situation, plan: Plan): string {
     : describeRemedy(situation, plan).join(" ");
 }
 
-/** Today, an object has its turn once per interval and wait. The workers are safe if that takes half as long again. */
+/**
+ * Gives a rule of thumb for an overloaded controller whose requeue interval we don't know. Each object currently gets a
+ * turn once per interval plus its time in the queue, and 1.5 times that leaves the workers some headroom.
+ */
 function ruleForUnknownInterval(situation: Situation): string | false {
   const { pressure } = situation.measurement;
   if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || estimateDemand(situation, undefined)) return false;

@@ -1,4 +1,8 @@
-// The sentences that name the cause and say what helps.
+// Writes the part of a verdict that names the cause and says what helps, such as "Events from configmaps take 80% of
+// its workers' time, at 40ms each. Filter that watch."
+//
+// An obstacle brings its own text. Otherwise the plan's remedy picks the sentences, or its limit does if several limits
+// share that remedy. A sentence may be empty, as the cause is when no library has counted the work.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { findCallRate, findOverspending } from "./calls.ts";
 import { describeHiddenCause } from "./checks.ts";

@@ -1,5 +1,8 @@
-// Turns a plan into settings to paste. A setting is only pasted if its current value was exported or given. If tune took pushes that
-// came every two minutes for resyncs, "lengthening" the period to 15m would shorten the real 10h, so such advice is only shown as a guess.
+// Turns a plan into settings to paste. A period or interval is only offered as a setting if its current value was
+// exported or given.
+//
+// Suppose that pushes arrive every two minutes, and tune mistakes them for resyncs. "Lengthening" the period to 15m
+// would then shorten the real one of 10h, so such advice is only shown as a guess.
 import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Guess, IntervalAdvice, SettingChange } from "./report.ts";
 import type { Periodic } from "./demand.ts";
@@ -36,7 +39,10 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
   return { changes, intervals, guesses, apply: lines.join("\n") || null };
 }
 
-/** Without a measurement, the user is planning a controller, and there is no current period to get wrong. */
+/**
+ * Whether the current period was assumed, or inferred from a workqueue metric. Without a measured load, the user is
+ * planning a controller, so there's no current period to get wrong.
+ */
 export function isPeriodGuessed({ measurement, inputs }: Situation): boolean {
   const source = inputs.syncPeriodSeconds?.source ?? "assumed";
   return measurement.load !== undefined && (source === "assumed" || source.startsWith("workqueue_"));
@@ -116,7 +122,8 @@ function codeChanges({ settings, measurement }: Situation, { remedy, waste }: Pl
   if (remedy === "filter-watch")
     return [`// Add a predicate to the watch of ${type} that only passes changes to fields that the controller reads.`];
   if (remedy !== "skip-own-writes") return undefined;
-  // On a core type, which has no generation, the filter drops nothing or everything. It would also stop a controller that takes steps.
+  // A core type (no dot in its name) usually has no generation, so the filter would drop nothing or everything. It
+  // would also stop a controller that relies on its own writes to advance, so we only offer it for a detected loop.
   const filter = measurement.loopingObjects && type.includes(".") ? settings.generationFilter : undefined;
   return [
     `// Write ${type} only when something other than a timestamp has changed.`,
@@ -151,6 +158,7 @@ function guessPeriod(seconds: number | undefined, recommended: number): Guess {
   };
 }
 
+/** If a long wait may have been a harmless resync, says how many workers it would take had it been real changes. */
 function guessBurst(situation: Situation, { limit }: Plan): readonly Guess[] {
   const burst = limit === null ? findUnclearWait(situation) : undefined;
   if (!burst) return [];
