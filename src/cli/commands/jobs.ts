@@ -1,3 +1,8 @@
+// The `jobs` command. It describes its question to ../run-question.ts, which answers it from the cluster, from files or
+// from a sidecar.
+//
+// A bare name is ambiguous: `stalewatch jobs backup` may mean a Job or its owner, such as a CronJob. So there can be
+// two lookups, and the second only runs if the first finds nothing.
 import { omitUndefined, systemClock } from "../../library/base/index.ts";
 import { isNarrow, type JobsReport, type JobsQuery } from "../../jobs/index.ts";
 import {
@@ -123,13 +128,15 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
     options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod, lookups },
     ask(reports, namespaces) {
       const report = reports.jobs({ all, selector, namespaces, readsLogs, ...first });
-      return !second || isFound(report) ? report : orFound(reports.jobs({ all, namespaces, ...second }), report);
+      return !second || isFound(report) ? report : preferOwner(reports.jobs({ all, namespaces, ...second }), report);
     },
     async askSidecar() {
       const asked = await fromSidecar({ ...request, ...first, logs }, context);
       if (first.owner !== undefined) requireApplied(asked.owners, "by owner");
       const report =
-        !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second, logs }, context), asked);
+        !second || isFound(asked)
+          ? asked
+          : preferOwner(await fromSidecar({ ...request, ...second, logs }, context), asked);
       if (request.logs && !report.keepsLogs)
         note(
           terminal,
@@ -161,7 +168,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
         ? jobsListing(report, view, terminal)
         : jobListing(report, first.name, view, terminal);
     },
-    exitCode: (report) => (request.exitCode ? exitCodeOf(report, request) : EXIT.success),
+    exitCode: (report) => (request.exitCode ? chooseExitCode(report, request) : EXIT.success),
   };
 }
 
@@ -176,12 +183,16 @@ function showingLogs(
   return withLinesOf(findings, isList && !logs ? 0 : MAX_PRINTED_LOGS);
 }
 
-/** An older sidecar does not select by owner, and so has no `owners`. */
-function orFound(byOwner: JobsReport, byName: JobsReport): JobsReport {
+/**
+ * Uses the lookup by owner if it found an owner, or if only it has last events. An older sidecar can't select by owner,
+ * so its report has no `owners`.
+ */
+function preferOwner(byOwner: JobsReport, byName: JobsReport): JobsReport {
   return byOwner.owners?.length || (byOwner.lastEvents && !byName.lastEvents) ? byOwner : byName;
 }
 
-function exitCodeOf(report: JobsReport, request: JobsSettings): number {
+/** For --exit-code: a problem wins over an incomplete result, and only a complete result without problems succeeds. */
+function chooseExitCode(report: JobsReport, request: JobsSettings): number {
   const { findings, unread, selector, objects, owners, jobs = [], pods = [] } = report;
   const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
   // An earlier run has no finding. It counts only if the user has asked for that run.
@@ -199,6 +210,10 @@ function fromSidecar(settings: Request, context: Context): Promise<JobsReport> {
   return settings.exitCode ? askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal }) : ask();
 }
 
+/**
+ * Queries the sidecar. An older one ignores selections that it doesn't know, so a name or a selector that it didn't
+ * apply is an error, and we filter by namespace ourselves.
+ */
 async function askSidecarOnce(settings: Request, { terminal, signal }: Context): Promise<JobsReport> {
   const sent = await querySidecar<SidecarReport<JobsReport>>(pathOf(settings), "findings", settings, signal);
   if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");

@@ -1,3 +1,8 @@
+// The `lag` command. It either asks a running sidecar for its measurements, or starts a monitor of its own for a short
+// time. Both produce a `Measurement`, which is printed the same way.
+//
+// A short run can't always prove that a cache is fresh. An idle cache only shows progress at its next bookmark, about
+// once a minute, so the command suggests a longer --for instead of guessing.
 import { formatDuration, messageOf, resolveEnv, version } from "../../library/base/index.ts";
 import { stopOnSignals } from "../../library/controller/index.ts";
 import { type CachesReport, type CacheView, isWatchCache, lateRequeuesViews } from "../../library/status/index.ts";
@@ -133,16 +138,17 @@ function describeTarget(
   else if (message) warn(terminal, `target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
 }
 
+/** Whether a target was scraped and isn't a standby, but exports no cache resourceVersions. */
 function lacksVersions({ up, caches, leader }: TargetView): boolean {
   return up === true && caches === 0 && leader !== false;
 }
 
-/** Neither a cache of Stalewatch nor the watch cache of the API server. */
+/** Whether this is a controller's cache, as opposed to Stalewatch's own or the API server's watch cache. */
 function isOfController({ target, name }: CacheView): boolean {
   return target !== "self" && !isWatchCache({ target, name });
 }
 
-/** No other controller has a lag in seconds. */
+/** Whether no controller's cache has a lag in seconds, which includes having no such cache at all. */
 function lacksLag({ caches }: CachesReport): boolean {
   return caches.filter(isOfController).every(({ lagLowerBoundSeconds }) => lagLowerBoundSeconds === null);
 }

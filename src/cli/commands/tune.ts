@@ -1,3 +1,11 @@
+// The `tune` command, which has four modes:
+// - With --prometheus and no name, it ranks all controllers.
+// - With --prometheus and a name, it measures that controller. Flags override what was measured.
+// - With --sidecar, it asks a running controller for its own recommendation, and recomputes that if flags change an
+//   input.
+// - With neither, it plans from the flags alone.
+//
+// For one controller, it exits with 1 if there isn't enough data for any conclusion. An overload isn't a failure.
 import { formatDuration, oneLine, pluralize, systemClock } from "../../library/base/index.ts";
 import type { SyncPeriodReport } from "../../library/status/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
@@ -123,7 +131,7 @@ function flaggedInputs(settings: TuneSettings): Inputs {
   });
 }
 
-/** A measurement knows how much history it has. */
+/** The inputs from flags, except --history, because a measurement knows how much history it really has. */
 function givenInputs(settings: TuneSettings): Inputs {
   const { historySeconds: _, ...given } = flaggedInputs(settings);
   return given;
@@ -141,6 +149,7 @@ function onlyShared(given: Inputs): Inputs {
   return Object.fromEntries(Object.entries(given).filter(([name]) => SHARED.has(name)));
 }
 
+/** Returns the inputs for a ranking. Throws if a flag only makes sense for one controller, such as --objects. */
 function sharedInputs(settings: TuneSettings): Inputs {
   const given = givenInputs(settings);
   const input = Object.entries(inputFlags as FlagTable).find(([name]) => name in given && !SHARED.has(name));
@@ -169,6 +178,7 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
   return withProcessPeriod(member, [member, ...neighbors]);
 }
 
+/** Reassesses a controller's own inputs with the flags on top. --objects plus --reconcile-time clears its `missing`. */
 function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation, given: Inputs): Situation {
   const lacking =
     given.objects && given.reconcileSeconds ? { missing: [] } : { missing, waitSeconds: waitSeconds ?? undefined };
@@ -216,7 +226,7 @@ function commandLine(controller: string, settings: TuneSettings): string {
   return oneLine(["stalewatch tune", shellQuoted(controller), ...words, ...headers].join(" "));
 }
 
-/** The formats of the flags round their values. */
+/** Formats a flag's value so that it parses back unchanged. The flags' own formats would round it. */
 function exactText(name: string, value: unknown): string {
   if (name.endsWith("Seconds")) return `${Number(value)}s`;
   return name === "callBudgetPerSecond" && typeof value !== "number" ? formatQuota(value as Quota) : String(value);

@@ -1,3 +1,8 @@
+// The `wait` command. It either waits for Jobs, or runs a command such as `helm upgrade` and reports on the Jobs that
+// start meanwhile. The waiting itself is in ../wait. This file picks the mode, connects, and handles signals.
+//
+// The words after `--` are ambiguous: in `stalewatch wait -- migrate`, "migrate" could be a program or a Job.
+// `runAround` decides which.
 import { constants } from "node:os";
 import { resolveEnv } from "../../library/base/index.ts";
 import { signalBehind, stopOnSignals } from "../../library/controller/index.ts";
@@ -110,7 +115,7 @@ export const command: Command<WaitSettings> = {
 
 async function runForJobs(selection: Selection, settings: WaitSettings, context: Context): Promise<number> {
   const signal = context.signal ?? stopOnSignals();
-  // It needs most of the sidecar.
+  // Loaded on demand, because it pulls in most of the sidecar.
   const { waitForJobs } = await import("../wait/wait.ts");
   try {
     const exitCode = await inCluster(selection, settings, { ...context, signal }, waitForJobs);
@@ -121,6 +126,12 @@ async function runForJobs(selection: Selection, settings: WaitSettings, context:
   return interrupted(signal, context);
 }
 
+/**
+ * Runs the command and watches its Jobs. If all its words are valid Job names, it waits for those Jobs instead when:
+ * - there's one word, and a Job with that name exists;
+ * - there's one word, no such program exists, and --timeout limits the wait for a Job that may never appear;
+ * - or the program can't be started, and the first word names an existing Job.
+ */
 async function runAround(
   commandLine: readonly string[],
   selection: Selection,
@@ -137,7 +148,7 @@ async function runAround(
   const signal = context.signal ?? afterCommand.signal;
   const start = async (): Promise<Child> => {
     const child = await startChild(commandLine, terminal, { readsOutput: kubectl !== undefined });
-    // Until then, signals are for the command.
+    // While the command runs, signals are meant for it. We only handle them once it has ended.
     if (!context.signal) void child.ended.then(() => abortOnSignals(afterCommand));
     return child;
   };
@@ -200,7 +211,10 @@ async function inCluster(
   return await wait({ ...settings, names, namespace, requestTimeoutMs }, context);
 }
 
-/** A shell ends its script only if the command dies from the signal. Process 1 of a container cannot, and exits with the shell's code. */
+/**
+ * Kills this process with the signal, because a shell only aborts its script if the command died that way. PID 1 in a
+ * container can't, so it exits with the code that a shell would report. So does a caller that passed its own `signal`.
+ */
 function endBy(name: "SIGINT" | "SIGTERM", { signal }: Context): number {
   if (signal === undefined) process.kill(process.pid, name);
   return 128 + constants.signals[name];

@@ -1,3 +1,7 @@
+// Prints the list of `stalewatch controllers`: a table, the details of each finding, and a one-line summary.
+//
+// In a cluster with 60 controllers, two broken ones would get lost, so a long table leaves out the healthy rows unless
+// the user asks for -o wide. The summary never says that all is well if something unreadable may hide a problem.
 import type { NextStep } from "../../cluster/findings/index.ts";
 import { aligned, stepLines } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
@@ -20,11 +24,11 @@ type WaitingObject = ShownController["waitingObjects"][number];
 
 const HEADER = ["CONTROLLER", "STATUS", "WAITING", "OLDEST", "USUALLY", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow", unknown: "yellow" };
-/** Of each list below the table. */
+/** How many waiting objects, and how many write loops, are listed for each controller. */
 const SHOWN = 5;
 /** A longer table leaves out the idle controllers, and then those that are ok. */
 const SHORT_TABLE = 15;
-/** Of the names in a line of a list of types. */
+/** The width at which a list of type names wraps. */
 const NAMES_WIDTH = 80;
 
 /** Something that could not be read may hide a silent controller. */
@@ -69,6 +73,7 @@ export function paintStatus(terminal: Pick<Terminal, "color">): Paint {
   return colored(terminal, "STATUS", COLORS);
 }
 
+/** Drops idle rows, and then ok rows, while the table is too long. A row with observations always stays. */
 function shortened(controllers: readonly ShownController[]): readonly ShownController[] {
   return ["idle", "ok"].reduce(
     (rest, calm) =>
@@ -184,6 +189,7 @@ function nameOf({ kind, namespace, name }: Pick<WaitingObject, "kind" | "namespa
   return `${kind} ${namespace ? `${namespace}/` : ""}${name}`;
 }
 
+/** Formats an age that may only be known as a range or a lower bound, such as "5m-7m" or ">=5m". */
 function ageOf({ ageSeconds, ageUpperBoundSeconds }: WaitingObject): string {
   if (ageSeconds === null) return "unknown";
   if (ageUpperBoundSeconds === null) return `>=${duration(ageSeconds)}`;
@@ -199,7 +205,9 @@ export function duration(seconds: number): string {
   return seconds > 0 && seconds < 0.1 ? "<0.1s" : `${Number(seconds.toFixed(1))}s`;
 }
 
-/** A sidecar of an earlier release has checked the types of its rows, and no others. */
+/**
+ * Says which types were checked. An older sidecar doesn't send `checked`, and has only checked the types of its rows.
+ */
 function coverageOf({ controllers, checked, unchecked = [], unread }: ShownReport): TypeCoverage {
   if (checked) return typeCoverage({ checked, unchecked, controllers });
   const types = new Set(controllers.flatMap(({ resources }) => resources));
@@ -236,10 +244,10 @@ function renderSummary(report: ShownReport, selected: readonly string[], isWide:
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
   const { caveat } = coverageOf(report);
   const first = caveat === undefined ? "" : `${caveat} (stalewatch doctor prints the rules to add). `;
-  return `${first}${verdictOf(report)}${inNamespaces(namespaces)}${tally}.${covered}`;
+  return `${first}${chooseVerdict(report)}${inNamespaces(namespaces)}${tally}.${covered}`;
 }
 
-function verdictOf(report: ShownReport): string {
+function chooseVerdict(report: ShownReport): string {
   const { controllers } = report;
   const { length: problems } = controllers.filter(hasProblem);
   if (problems > 0)

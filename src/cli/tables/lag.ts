@@ -1,3 +1,8 @@
+// Prints the cache and delay tables of `stalewatch lag`.
+//
+// Lag is only known as a range, so a cell may read "2-5s", ">=30s" or "<unknown>". By default, healthy caches are left
+// out, and caches with a common cause share a row: a failed scrape shows as one row for "12 types". --all lists each
+// one.
 import { compareText, formatDuration } from "../../library/base/index.ts";
 import {
   type CachesReport,
@@ -73,7 +78,7 @@ export function renderLag(
 /** Like `renderLag`, without the caches that the summary, a note or the warning about an outage covers. May be empty. */
 export function renderLagBriefly({ caches, delays, outage }: CachesReport, terminal: Pick<Terminal, "color">): string {
   const shown = caches.filter((cache) => !isHealthy(cache) && !isUnmeasurable(cache) && !(outage && isUnknown(cache)));
-  return renderTables(groupsOf(shown.toSorted(byUrgency)), delays, terminal);
+  return renderTables(groupByCause(shown.toSorted(byUrgency)), delays, terminal);
 }
 
 function renderTables(
@@ -107,11 +112,11 @@ function renderCaches(groups: readonly Group[], terminal: Pick<Terminal, "color"
 
 type Group = readonly [CacheView, ...CacheView[]];
 
-/** More caches with the same explanation share a row. */
+/** If more caches than this have the same explanation, they share a row. */
 const MAX_SEPARATE_ROWS = 3;
 
 /** A late API server, a failed scrape or a standby affects many caches in the same way. Their rows would bury that one cause. */
-function groupsOf(caches: readonly CacheView[]): readonly Group[] {
+function groupByCause(caches: readonly CacheView[]): readonly Group[] {
   const groups = Map.groupBy(caches, (cache) => {
     const { target, name, state, message } = cache;
     return isWatchCache(cache) || state === "unknown" || state === "stopped"

@@ -1,3 +1,7 @@
+// Prints the result of `stalewatch race`: each race with its timeline, and then what the trial covered.
+//
+// "No race found" is easy to overrate. If the sample failed even without a delay, for example, the controller may never
+// have reached its racy code. So a passing trial lists more of its gaps, and the last line says how much it proves.
 import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import {
@@ -96,7 +100,7 @@ export function renderTrial(
   const most = isPass ? MAX_LISTED : MAX_LISTED_AFTER_RACE;
   const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${quoted(reason)}`);
   if (isPass && settleMs === undefined) gaps.push(AFTER_PAUSE);
-  const deeds = deedsOf(exercised);
+  const writes = describeWrites(exercised);
   const withStatusFirst = samples.toSorted((a, b) => Math.sign(b.status.length) - Math.sign(a.status.length));
   const further = ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in additional scenarios.`;
   const lines = [
@@ -104,14 +108,14 @@ export function renderTrial(
     ...(pauseSeconds === undefined
       ? []
       : [`The controller resumes work after pauses, so each step ended after ${pauseSeconds}s of inactivity.`]),
-    ...(deeds.length > 0
-      ? [`Without a delay, the controller ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`]
+    ...(writes.length > 0
+      ? [`Without a delay, the controller ${writes.slice(0, isPass ? undefined : 1).join("; ")}.`]
       : []),
     ...listed("State that the samples reached", withStatusFirst.map(describeSample), most),
     ...listed("Errors that persist in every run without a delay", lastingErrors, most),
     ...listed("Seen, but not confirmed", unconfirmed, most),
     ...listed("Not tried", gaps, most),
-    lastLineOf(result),
+    describeWorth(result),
   ];
   return indented(lines, "");
 }
@@ -132,7 +136,7 @@ export function describeFound(
 }
 
 /** Says how much the trial is worth. */
-function lastLineOf({ samples, exercised, provesNothing, advice }: RaceResult): string {
+function describeWorth({ samples, exercised, provesNothing, advice }: RaceResult): string {
   const stuck = samples.filter(({ failed, hasLastingError }) => failed || hasLastingError);
   const [first] = stuck;
   const help = advice === undefined ? "Read the controller's log with --artifacts DIR." : `It seems that ${advice}.`;
@@ -157,7 +161,7 @@ export function quoted(text: string, most: number = MAX_QUOTE_LENGTH): string {
   return text.length > most ? `${text.slice(0, most)}...` : text;
 }
 
-function deedsOf(exercised: readonly Exercised[]): readonly string[] {
+function describeWrites(exercised: readonly Exercised[]): readonly string[] {
   return (["created", "changed", "deleted"] as const).flatMap((verb) => {
     const counts = exercised.filter((type) => type[verb] > 0).map((type) => `${type[verb]} ${type.resource}`);
     return counts.length > 0 ? `${verb} ${counts.join(", ")}` : [];
@@ -176,7 +180,7 @@ export function listed(title: string, items: readonly string[], most: number = I
   return shown.length === 1 ? [`${title}: ${shown[0]}`] : [`${title}:`, ...shown.map((item) => `- ${item}`)];
 }
 
-/** The last one says how many are left out. */
+/** Returns the first `most` items, and notes on the last one how many were left out. */
 export function firstOf(items: readonly string[], most: number): readonly string[] {
   const more = items.length - most;
   return more > 0 ? [...items.slice(0, most - 1), `${items[most - 1]} (and ${more} more, which -o json has)`] : items;

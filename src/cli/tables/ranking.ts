@@ -1,3 +1,7 @@
+// Prints the result of `tune --prometheus` without a controller name.
+//
+// Only the controllers that need a change get a row. Of the rest, those that keep up are just counted, those that are
+// scraped but have no clear verdict are listed under "No verdict yet", and the others under "Not evaluated".
 import type { RankedController, Ranking } from "../../tune/index.ts";
 import { exactDuration, pluralize, roundedDuration } from "../../library/base/index.ts";
 import { type Inputs, type Limit, type Load, shownPeriods } from "../../library/tuning/index.ts";
@@ -27,7 +31,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       largestOf(one),
       durationOf(inputs.syncPeriodSeconds),
       durationOf(inputs.requeueAfterSeconds),
-      adviceOf(one),
+      chooseAdvice(one),
     ];
   });
   const header = [
@@ -46,7 +50,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     all.some((other) => other !== one && other.controller === one.controller)
       ? `${one.controller} (${labels.map((name) => one.labels[name] ?? "-").join(", ")})`
       : one.controller;
-  const notes = all.filter(isSeen).flatMap((one) => one.notes.map((note) => `${nameOf(one)}: ${note}`));
+  const notes = all.filter(isScraped).flatMap((one) => one.notes.map((note) => `${nameOf(one)}: ${note}`));
   const next = wrapped(
     "Before you change anything, add the name of a controller to see its verdict and where its time goes.",
   );
@@ -57,11 +61,11 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
   );
   const caveats = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
   const checks = all.flatMap((one) => one.checkFirst.map((text) => `${nameOf(one)}: ${text}`));
-  const guesses = all.filter(isSeen).flatMap((one) => one.guesses.map(({ text }) => `${nameOf(one)}: ${text}`));
+  const guesses = all.filter(isScraped).flatMap((one) => one.guesses.map(({ text }) => `${nameOf(one)}: ${text}`));
   const undecided = rest
-    .filter((one) => isSeen(one) && !keepsUp(one))
+    .filter((one) => isScraped(one) && !keepsUp(one))
     .map((one) => one.verdict?.replace(one.controller, nameOf(one)) ?? "");
-  const unseen = rest.filter((one) => !isSeen(one)).map((one) => `${nameOf(one)}: ${adviceOf(one)}`);
+  const unseen = rest.filter((one) => !isScraped(one)).map((one) => `${nameOf(one)}: ${chooseAdvice(one)}`);
   return [
     summaryOf(controllers.length, all.length, unseen.length),
     rows.length > 0 && renderTable(header, rows),
@@ -86,6 +90,7 @@ function summaryOf(changes: number, all: number, unseen: number): string {
 function describeRest(rest: readonly RankedController[], leftOut: number): string {
   const waiting = rest.filter(({ decision }) => decision === "not-enough-data").length;
   const estimated = rest.filter(({ isEstimate }) => isEstimate).length;
+  // This relies on the ranking's order: the first of these controllers must have the least headroom.
   const least = rest[0]?.load;
   const sentences = [
     least &&
@@ -99,7 +104,7 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
   return sentences.length > 0 ? wrapped(sentences.join(" ")) : "";
 }
 
-function isSeen({ load }: RankedController): boolean {
+function isScraped({ load }: RankedController): boolean {
   return load?.endedSecondsAgo === null;
 }
 
@@ -107,6 +112,7 @@ function keepsUp({ state, guesses }: RankedController): boolean {
   return (state === "keeps-up" || state === "idle") && guesses.length === 0;
 }
 
+/** A backlog in which no reconcile finishes gets a row too, even if there's no remedy for it. */
 function needsChange({ state, remedy, load }: RankedController): boolean {
   const isStalled = state === "catching-up" && load?.reconcilesPerSecond === 0 && load.isBacklogged;
   return state !== null && (remedy !== null || state === "overloaded" || isStalled);
@@ -146,7 +152,7 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   "slow-reconciles": "make reconciles shorter",
 };
 
-function remedyOf(ranked: RankedController): string | undefined {
+function describeRemedy(ranked: RankedController): string | undefined {
   const { decision, limit, staleCaches } = ranked;
   if (decision === "lengthen-interval") return describeIntervals(ranked);
   if (decision === "remove-workers") return `workers: ${ranked.inputs.workers?.value} -> ${ranked.workers}`;
@@ -154,18 +160,21 @@ function remedyOf(ranked: RankedController): string | undefined {
   return limit ? REMEDIES[limit] : undefined;
 }
 
-function adviceOf(ranked: RankedController): string {
+/**
+ * Fills the ADVICE column with the first that applies: missing data, a remedy, stuck workers or a wait, or a setting.
+ */
+function chooseAdvice(ranked: RankedController): string {
   const { load } = ranked;
   if (load === null) return `needs: ${firstMissing(ranked)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  const remedy = remedyOf(ranked);
+  const remedy = describeRemedy(ranked);
   if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "stuck worker")}: set a timeout`;
   if (ranked.askAgainSeconds !== null && ranked.remedy === null)
     return `ask again in ${roundedDuration(ranked.askAgainSeconds)}`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1))
     return "keys are waiting: check for stuck workers";
-  const step = ranked.decision === "not-enough-data" ? nextStep(ranked, load) : settingOf(ranked, load);
+  const step = ranked.decision === "not-enough-data" ? nextStep(ranked, load) : describeSetting(ranked, load);
   return ranked.isEstimate ? `${step} (estimate)` : step;
 }
 
@@ -176,7 +185,7 @@ function nextStep(ranked: RankedController, { reconcilesPerSecond, seconds }: Lo
     : `ask again in ${roundedDuration(ranked.waitSeconds)}`;
 }
 
-function settingOf(ranked: RankedController, { parts }: Load): string {
+function describeSetting(ranked: RankedController, { parts }: Load): string {
   const { decision, syncPeriodSeconds: today, recommendedSeconds, workers, inputs } = ranked;
   const periods = shownPeriods(ranked);
   const before = inputs.workers?.value;
@@ -198,7 +207,9 @@ function alternativeOf(ranked: RankedController): string {
   return ranked.intervals.length > 0 ? `, or ${describeIntervals(ranked)}` : "";
 }
 
-/** Each entry starts with the name of what is missing. */
+/**
+ * Shortens the first entry to the name of what's missing. `Measurement.missing` requires each entry to start with that.
+ */
 function firstMissing({ missing: [first = ""] }: RankedController): string {
   return first.replace(/[.:;] .*/, "").replace(/^./, (letter) => letter.toLowerCase());
 }

@@ -1,3 +1,17 @@
+// Prints the recommendation for one controller. It answers two separate questions: whether the controller keeps up
+// (`state`, `verdict` and `limit`), and what to change (`decision`). library/tuning/recommendation.ts sets those
+// fields.
+//
+// There are three layouts:
+// - No `state` and no `verdict`: Prometheus isn't scraping the controller, as when all inputs are flags. Only the
+//   details are printed, and they include the setting.
+// - A `verdict` but no `state`: a controller that measures itself has too much work, and `limit` is `period` or
+//   `workers`. The verdict comes first, then the details.
+// - A `state`, which always comes with a `verdict`: the verdict and the fix come first, and the details need --details.
+//
+// `not-enough-data` is the only decision that fills `missing`, and it doesn't rule out a verdict. A controller can keep
+// up while its sync period can't be rated yet. It can have a `limit` that no setting removes, such as `cpu`. Or it can
+// be `overloaded` with no known `limit`, and then `missing` says what tune needs to suggest a fix.
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../library/base/index.ts";
 import {
   asChange,
@@ -16,10 +30,7 @@ import { describeIntervals, describeWait, renderLedger } from "./work.ts";
 
 const WIDTH = 80;
 
-/**
- * Renders one verdict, the wait and the calls, the table of causes and the setting to paste, for a terminal of 80 columns. Without a
- * measured load, the details are all there is to show.
- */
+/** Renders the verdict, the wait and the calls, the table of causes and the setting to paste, in 80 columns. */
 export function renderRecommendation(advice: Recommendation, showsDetails = false): string {
   const { verdict, starvedKeys } = advice;
   if (verdict === null) return renderDetails(advice);
@@ -54,6 +65,8 @@ function describePeriod(advice: Recommendation): string {
   if (today === null) return `The current sync period isn't known. ${range}`;
   if (advice.guesses.some(({ flag }) => flag === "--sync-period")) return range;
   if (advice.decision !== "keep") return `${describePeriodChange(advice, today, recommendedSeconds)} ${range}`;
+  // src/tune/history.ts names a period that it inferred from bursts after the metric that showed them,
+  // workqueue_adds_total. If that source gets another name, a guess is printed here as a fact.
   const isInferred = advice.inputs.syncPeriodSeconds?.source.startsWith("workqueue_");
   const subject = isInferred
     ? `The sync period, which seems to be ${exactDuration(today)},`
@@ -69,33 +82,41 @@ function describePeriodChange(advice: Recommendation, today: number, recommended
   return `${advice.limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}.`;
 }
 
+/** Says why there is no range of good periods, and what it would take to get one. */
 function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missing }: Recommendation): string {
   if (changes.some(({ setting }) => setting === "sync-period") && decision === "lengthen-interval")
     return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
   if (limit !== null) return "The sync period can be evaluated once this is fixed.";
   const separate = "Whether the sync period is right is a separate question.";
   if (waitSeconds !== null) return `${separate} It can be evaluated in ${roundedDuration(waitSeconds)}.`;
+  // This finds the flags in the sentences of `missing`, most of which come from src/tune/history.ts and
+  // library/tuning/period.ts. Any mention of one of these flags there becomes advice to set it.
   const flags = new Set(missing.join(" ").match(/--(objects|sync-period|requeue-after|repair-within|workers)\b/g));
   if (flags.size === 0) return `${separate} The details say what it takes to evaluate it.`;
   return `${separate} To have it evaluated, set ${new Intl.ListFormat("en-US").format(flags)}.`;
 }
 
-/** Renders the reasons, the load and the inputs. Without a verdict, it includes the warnings and the setting. */
+/**
+ * Renders the reasons, the load and the inputs. Without a `state`, it also includes the warnings and the setting, which
+ * would otherwise appear under the verdict.
+ */
 export function renderDetails(advice: Recommendation): string {
   const { state, reasons, missing, rangeSeconds, notKnown } = advice;
   const wait = describeWait(advice);
-  const alone = (text: string): string => (state === null ? text : "");
+  const ifNoState = (text: string): string => (state === null ? text : "");
   const lacking =
     state === null ? renderMissing(missing) : bulleted("To evaluate the sync period, tune still needs", missing);
   return [
     reasons.length > 0 ? `${headline(advice)}\n${bullets(reasons)}` : lacking,
-    alone(bulleted("Check first", advice.checkFirst)),
-    alone(renderSettings(advice)),
-    alone(renderGuesses(advice)),
-    alone(bulleted("Wait and calls", reasons.length > 0 || advice.goals.length > 0 ? describeOutcomes(advice) : [])),
-    alone(bulleted("Not ruled out", advice.notRuledOut)),
+    ifNoState(bulleted("Check first", advice.checkFirst)),
+    ifNoState(renderSettings(advice)),
+    ifNoState(renderGuesses(advice)),
+    ifNoState(
+      bulleted("Wait and calls", reasons.length > 0 || advice.goals.length > 0 ? describeOutcomes(advice) : []),
+    ),
+    ifNoState(bulleted("Not ruled out", advice.notRuledOut)),
     renderCapacity(advice),
-    alone(bulleted("Note", advice.notes)),
+    ifNoState(bulleted("Note", advice.notes)),
     renderLoad(advice, wait),
     bulleted("Not known", notKnown),
     (rangeSeconds !== null || notKnown.length > 0 || (reasons.length > 0 && !advice.workerTime)) &&
@@ -158,6 +179,7 @@ function renderGuesses({ guesses }: Recommendation): string {
   );
 }
 
+/** The headline when no period is recommended, so the advice is about workers or another limit. */
 function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
   if (decision === "remove-workers")
     return `Workers: ${inputs.workers?.value} -> ${workers}    (more workers made it slower)`;
@@ -218,6 +240,7 @@ function bullets(texts: readonly string[]): string {
   return texts.map((text) => wrapped(text, "  - ")).join("");
 }
 
+/** Wraps text at `WIDTH` without splitting words. `start` prefixes the first line, and indents the others. */
 export function wrapped(text: string, start = ""): string {
   const lines = oneLine(text).match(new RegExp(`\\S.{0,${WIDTH - start.length - 1}}(?= |$)|\\S+`, "g")) ?? [];
   return `${start}${lines.join(`\n${" ".repeat(start.length)}`)}\n`;
