@@ -36,8 +36,10 @@ interface ViewContext extends QueryContext {
 }
 
 /**
- * Builds the JSON for each row, with its status and worst finding. Leaves out rows that we know nothing about: those
- * with no profile, no status convention, no known process and no problem.
+ * Builds the JSON for each row, with its status and worst finding. Two kinds of rows are left out:
+ * - A row that only has a process (`isWithoutObjects`), unless it has a finding or its leader is unknown.
+ * - A row that we know nothing about: it has no requested profile, status convention, named status writer or known
+ *   process, and it's neither pending nor has a finding. A row with an unreadable type always stays.
  */
 export function controllerViews(
   rows: readonly ControllerRow[],
@@ -66,7 +68,19 @@ function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean 
   return !isOfKubernetes(type.group) && distinctWords(stats.manager ?? "").length > 0;
 }
 
-/** Each type is assessed alone, because the watch of one can be dead while the controller reconciles the others. */
+/**
+ * Builds one row's JSON. Each type is assessed separately, because the watch of one can be dead while the controller
+ * reconciles the others. The status and reason are then decided in this order:
+ *
+ * 1. `investigate` picks the worst problem among the objects, the process and the evidence.
+ * 2. `worstOf` compares that with the conversion failures of unreadable types. Problems that aren't silenced come
+ *    first, then the more severe ones, and a tie goes to step 1. The winner becomes the finding and decides the status,
+ *    unless it's only `info` and the row would otherwise be `unknown`.
+ * 3. Without a finding, `chooseStatusWithoutFinding` picks `unknown`, `pending`, `ok` or `idle`.
+ * 4. `withEarlyError` replaces any of those except `unknown` with `pending`, if the log has a recent error.
+ * 5. `withDeadline` keeps the status, and appends to the reason when a finding is due.
+ * 6. `withObservations` replaces the reason of an `ok` or `idle` row with its first observation, if it has any.
+ */
 function controllerView(given: ControllerRow, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);
@@ -123,6 +137,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
   };
 }
 
+/** A logged error that isn't a finding yet makes the row `pending`, and replaces its reason. `unknown` still wins. */
 function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndWhy {
   return why === undefined || calm.status === "unknown" ? calm : { status: "pending", why };
 }
@@ -137,9 +152,12 @@ function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext
   return needsRoles && links.problem !== undefined ? [oneLine(`Roles were not read: ${links.problem}`)] : [];
 }
 
+/** Finds one type's waits, write loops and problems. As a side effect, it updates `objects.waits.isUninstalled`. */
 function examine(objects: ControllerObjects, row: ControllerRow, context: ViewContext): ExaminedType {
   const { now, isSelected, thresholds } = context;
   const { type } = objects.waits;
+  // Only the row knows about the process, so we pass this on before `at()` reads it. A deletion that waits for an
+  // uninstalled controller gets no grace period, because nothing will remove its finalizer.
   objects.waits.isUninstalled = isUninstalled(row.process, type, now);
   const waits = objects.waits.at(now).filter(({ object }) => isSelected(object));
   const loops = objects.loops
@@ -162,6 +180,15 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
   return { objects, waits, loops, problems: problems.filter((problem) => problem !== undefined) };
 }
 
+/**
+ * Returns the first status that applies:
+ * 1. `unknown` if something can't be read, or a wait can't be dated.
+ * 2. `pending` if the process has stopped, an object is in a write loop, or a wait is `PENDING_AFTER_MS` past its grace
+ *    period.
+ * 3. `ok` if the controller has reconciled recently.
+ * 4. `pending` if anything is waiting at all, because "nothing has needed reconciling" would be untrue.
+ * 5. `idle`.
+ */
 function chooseStatusWithoutFinding(
   row: ControllerRow,
   examined: readonly ExaminedType[],
