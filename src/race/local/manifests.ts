@@ -1,4 +1,8 @@
-// Reads the manifests of --crd, --apply and --install from files and folders. It reads only the list of resources from a kustomization.
+// Reads the manifests for --crd, --apply and --install from files and folders. It doesn't run kustomize: from a
+// kustomization, it only reads the list of resources.
+//
+// Most of its tests are in test/cli/race/flags.test.ts. test/race/local/install/install.test.ts covers `installed`
+// types.
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { itemsOfList, parseManifests } from "../../formats/manifests/index.ts";
@@ -41,13 +45,17 @@ export async function readTrialFiles(
     if (files.length === 0) throw badFile(`--apply ${path} has no objects`, "pass a manifest with a sample object");
     applied.push(...files);
   }
-  // Without an object of its type, a definition is itself the sample, for a program that watches definitions.
+  // If the --apply files contain both a CRD and an object of its kind, all their CRDs are just types to install.
+  // Otherwise the CRDs are themselves the samples, for a program that watches CRDs.
   const all = applied.flatMap(({ objects }) => objects);
   const definedKinds = new Set(all.filter(isType).map((type) => fieldsAt(fieldsAt(type, "spec"), "names")["kind"]));
-  const bringsTypes = all.some(({ kind }) => definedKinds.has(kind));
-  const isInstalled = (object: Json): boolean => bringsTypes && isType(object);
-  types.push(...all.filter(isInstalled));
-  const samples = applied.map((file) => ({ ...file, objects: file.objects.filter((object) => !isInstalled(object)) }));
+  const hasInstanceOfOwnType = all.some(({ kind }) => definedKinds.has(kind));
+  const isSupportingType = (object: Json): boolean => hasInstanceOfOwnType && isType(object);
+  types.push(...all.filter(isSupportingType));
+  const samples = applied.map((file) => ({
+    ...file,
+    objects: file.objects.filter((object) => !isSupportingType(object)),
+  }));
   // Only an installation leads the API server to a webhook of the program.
   const plain = types.map((type): Json => ({ ...type, spec: { ...fieldsAt(type, "spec"), conversion: undefined } }));
   const byName = new Map([...plain, ...installed].map((type) => [fieldsAt(type, "metadata")["name"], type]));
@@ -67,6 +75,13 @@ async function readPath(path: string, note: NoteSink): Promise<readonly SampleFi
   return await readFiles([path], note);
 }
 
+/**
+ * Reads a folder's own manifests in name order, without descending into subfolders. If they contain any object, they
+ * win, whether or not a kustomization lists them. Only otherwise do we fall back to the local files that it lists.
+ *
+ * A kustomization has two other effects: a broken file that it doesn't list is skipped instead of being an error, and a
+ * note names the fields and resources that we ignored.
+ */
 async function readFolder(folder: string, note: NoteSink): Promise<readonly SampleFile[]> {
   const names = await readdir(folder).catch((error: unknown) => failToRead(folder, error));
   const own = names.toSorted().flatMap((name) => (MANIFEST.test(name) ? join(folder, name) : []));

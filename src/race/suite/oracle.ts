@@ -20,8 +20,16 @@ const MIN_QUIET_MS = 500;
 const BUSY_SECONDS = 3;
 
 /**
- * `busy` means that the cache was up to date except for busy objects. Those may be unrelated to the test, or may show
- * that the controller is still working, so the failure counts as neither a timeout nor a race.
+ * What the watches were doing when a test failed. Only `current` and `busy` make the failure a suspect.
+ *
+ * - `current`: the cache was up to date, so our delay doesn't excuse the failure.
+ * - `busy`: it was up to date except for busy objects. Those may be unrelated to the test, or may show that the
+ *   controller is still working, so the failure counts as neither a timeout nor a race.
+ * - `late`: an event was still on its way or had only just arrived, so the test probably timed out.
+ * - `undelayed`: no event had been delayed yet on the servers that the test may have used.
+ * - `untimed`: the failure has no message with a time, so we can't compare it with the events.
+ * - `several-messages`: the cache was up to date at one of the test's messages, but not at another.
+ * - `several-servers`: at the same message, it was up to date for one API server, but not for another.
  */
 export type FailureVerdict =
   | "current"
@@ -79,9 +87,13 @@ export function isSuspect({ verdict }: JudgedFailure): boolean {
 }
 
 /**
- * Returns the objects whose events a repetition mustn't delay, so that it shows whether a suspect fails on its own.
- * That includes busy objects, which the test may have been waiting for. If any failure had an up-to-date cache, only
- * those failures count as suspects, because their race may need another test's busy object to be late.
+ * Returns the names of the objects whose events a repetition must deliver on time, so that it shows whether a suspect
+ * fails on its own. A name may appear more than once. There are two kinds:
+ * - A suspect's busy objects, if their last event was late, because the test may have been waiting for them.
+ * - Objects that were delayed during an earlier failure in the same package that isn't a suspect itself.
+ *
+ * If any failure is `current`, the `busy` ones don't count as suspects, because its race may need their busy objects to
+ * be late.
  */
 export function objectsForRepetition(failures: readonly JudgedFailure[], run: SuiteRun): readonly string[] {
   const current = failures.filter(({ verdict }) => verdict === "current");
@@ -125,6 +137,8 @@ function judgeFailure(failure: TestResult, run: SuiteRun, delayMs: number): Judg
   const servers = [...Map.groupBy(eventsOfPackage(failure, run), ({ server }) => server).values()];
   const quietMs = Math.max(MIN_QUIET_MS, delayMs);
   const isCurrent = ({ currentMs }: WatchesAtFailure): boolean => currentMs >= quietMs;
+  // These are in message order, and within a message the least current server comes first. The first state is the one
+  // that we report, and all others must agree with it on whether the cache was up to date.
   const states = failure.messages.flatMap((message) => watchesAt(message, failure, servers, quietMs));
   const [watches] = states;
   const message = watches?.message ?? failure.messages.at(-1);
