@@ -1,3 +1,15 @@
+// Defines which alerts mute which. A rule can only compare labels that both alerts carry, so besides the cluster and
+// the severity, these are the ones that matter:
+//
+// - Alerts from a program's own metrics, such as WatchStalled, have `namespace`, `job`, `program` and `program_id`.
+//   Those about one controller, such as ControllerStopped, also have `controller`.
+// - The sidecar's cache alerts, such as CacheStalled and CacheLagging, have `target` and `program_id`.
+// - The sidecar's ControllerNotAnswering has `program` and `program_id`, and sometimes `controller` (see below).
+// - WriteLoop has `program_id`, and has `controller` only if a library reported the loop.
+// - LeaderMissing has the Lease's `namespace` and `owner_name`, and `program_id`. TargetDown has only `target`.
+//
+// The sidecar and Prometheus may know a program by different names, so most rules compare `program_id`, which
+// ../rules/program-ids.ts works out for the sidecar's alerts.
 import { type Matcher, alertNamed, hasSeverity } from "./matchers.ts";
 
 /** An inhibition rule of Alertmanager: while a `source` alert fires, it mutes the `target` alerts that it explains. */
@@ -35,18 +47,23 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed(`(ControllerNotAnswering|${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id"],
   },
-  // The sidecar's alert names a controller only if it knows the program by no other name.
+  // ControllerNotAnswering only has a `controller` label if the sidecar's name matched one of a program's controllers,
+  // and not the program itself. Without that label, the page is about the whole program, so it mutes the warnings about
+  // all of its caches and controllers.
   {
     source: [alertNamed("ControllerNotAnswering"), HAS_PROGRAM, PAGES, ["controller", "!~", ".+"]],
     target: [alertNamed(`(${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id"],
   },
+  // A page about one controller only explains that controller's queue and workers. Others may have their own faults.
   {
     source: [alertNamed("(ControllerStopped|ControllerNotAnswering)"), HAS_PROGRAM, PAGES],
     target: [alertNamed(`(${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id", "controller"],
   },
-  // When a warning escalates to critical, mute the warning, so that it isn't announced as resolved.
+  // When a warning escalates to critical, mute the warning, so that it isn't announced as resolved. This compares
+  // `program`, because there's one such alert per `program`. Several of the sidecar's names can share a `program_id`,
+  // and a page about one mustn't mute a warning about another.
   {
     source: [alertNamed("ControllerNotAnswering"), PAGES],
     target: [alertNamed("ControllerNotAnswering"), WARNING],

@@ -87,15 +87,20 @@ const WATCH_SKEW_MS = 250;
 
 export const staleLock: Check<Lease> = {
   ...info,
+  // Says when to look again at a Lease that has no finding. Undefined means that only a change can lead to one.
   startsAt(lease, cluster, now) {
     const leaseClass = leaseClassOf(lease);
     if (leaseClass === "election") return leaderFrom(lease);
     if (leaseClass === "heartbeat" || !lease.spec.holderIdentity) return undefined;
+    // An object means that the holder is gone, so we only have to wait for our view of the Lease to catch up.
     if (typeof holderOf(lease, cluster, now) === "object") return confirmedFrom(lease, cluster, now);
+    // A holder that doesn't exist yet counts as alive during the grace period, so look again just after that.
     const graceEnd = (acquiredSince(lease)?.sinceMs ?? now) + HOLDER_GRACE_MS + 1;
     if (now < graceEnd) return graceEnd;
     const { namespace = "" } = lease.metadata;
     const job = cluster.find(resources.jobs, { namespace, name: lease.spec.holderIdentity });
+    // Null means that there's no such Job, so the holder may be a pod, which we have to poll. If the Job exists, or
+    // isn't known yet (undefined), we wait for a change instead.
     return job === null ? now + REEVALUATE_MS : undefined;
   },
   evaluate(lease, cluster, now) {
@@ -135,6 +140,10 @@ function checkHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: numb
 /**
  * Returns the time from which a missing holder counts. A holder releases its lock just before it exits, so we may see
  * the exit first. The lock is only stale if our view of the Lease is at least as recent as that.
+ *
+ * `now` isn't the clock: it's the time up to which the caches are known to be current. `seenSince` is the clock time at
+ * which we first saw the holder missing. So with current caches the holder counts at once, and with a Lease cache
+ * that's 30 s behind, it counts about 30 s later. For a dump, `seenSince` returns `now`, so there's no wait.
  */
 function confirmedFrom(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): number {
   return cluster.seenSince(lease, "missing holder", lease.spec.holderIdentity ?? "", now) - WATCH_SKEW_MS;

@@ -1,3 +1,7 @@
+// Works out from RBAC which ServiceAccount runs each custom type's controller, and who may write its status.
+//
+// For example, if a role allows updating `widgets/status` and is bound to the account ops/widget-operator, the workload
+// with that account probably reconciles Widgets. An index only ever grows, so changed roles need a new one.
 import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { isOfKubernetes, parseLabelSelector } from "../../../library/kube/index.ts";
 import { scalarText } from "../../expressions/index.ts";
@@ -65,19 +69,30 @@ export class RoleIndex {
     if (kind === "RoleBinding" || kind === "ClusterRoleBinding") this.#addBinding(json, kind === "RoleBinding");
   }
 
-  /** Returns the likely controllers of the custom types. Those of built-in types have no workload, and others may write their status. */
+  /**
+   * Returns the accounts that probably run each custom type's controller. `byName` has those whose role names the
+   * type's status, and `byGroup` those that may write every status in its API group. `clusterWide` is the subset that
+   * got the permission from a ClusterRoleBinding. `problem` says why roles are missing, and is only passed through.
+   *
+   * Built-in types are skipped, because their controllers have no workload, and other programs may write their status.
+   * So is a type with no account and no release, unless we have to report that it lacks the status subresource.
+   */
   linksOf(types: readonly LinkedType[], problem: string | undefined): RbacLinks {
     const statusScopes = this.#scopesOf("statuses");
     const updateScopes = this.#scopesOf("updates");
     const watchers = this.#accountsBy("watches");
     const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
       if (isOfKubernetes(type.group)) return [];
+      // A RoleBinding grants nothing on a cluster-scoped type, so only ClusterRoleBindings count for those.
       const scope = type.namespaced ? "somewhere" : "everywhere";
       const lacksSubresource = type.hasStatus === false;
-      const isByType = lacksSubresource && accountsFor(type, statusScopes[scope]).length === 0;
-      const writers = isByType ? updateScopes : statusScopes;
-      // The tools of people may write a type too, but only a controller has to watch it.
-      const isController = (account: string): boolean => !isByType || accountsFor(type, watchers).includes(account);
+      // Without the subresource, a controller writes the status by updating the object. So unless some role names the
+      // status anyway, fall back to the accounts that may update the type itself.
+      const usesUpdateRights = lacksSubresource && accountsFor(type, statusScopes[scope]).length === 0;
+      const writers = usesUpdateRights ? updateScopes : statusScopes;
+      // People's tools may update a type too, but only a controller also has to watch it.
+      const isController = (account: string): boolean =>
+        !usesUpdateRights || accountsFor(type, watchers).includes(account);
       const byName = accountsFor(type, writers[scope]).filter(isController);
       const byGroup = [...(statusScopes[scope].get(`${type.group}/*`) ?? [])].toSorted();
       const inCluster = accountsFor(type, writers.everywhere).filter(isController);
@@ -113,6 +128,12 @@ export class RoleIndex {
     return this.#statusRights(known, ["*/*"], (type) => (isWhole ? {} : { provenFor: accountsFor(type, updaters) }));
   }
 
+  /**
+   * `missingRoleScopes` is what we assume a binding grants if we haven't seen its role. With complete lists, the role
+   * doesn't exist, so it grants nothing. A dump may simply have left it out, so there we assume that it grants every
+   * status. These grants are used to prove that an account lacks a permission, so assuming too much can only hide a
+   * cause, while assuming too little would blame RBAC wrongly.
+   */
   #statusRights(
     types: readonly LinkedType[],
     missingRoleScopes: readonly string[],
