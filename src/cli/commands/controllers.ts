@@ -1,3 +1,5 @@
+// The `controllers` command. It describes its question to ../run-question.ts, which answers it from the cluster, from
+// files or from a sidecar. A name selects from the finished report, and switches from the list to the detailed view.
 import { hasProblem } from "../../controllers/index.ts";
 import type { Profile } from "../../cluster/profiles/index.ts";
 import { resources } from "../../library/kube/index.ts";
@@ -97,7 +99,7 @@ export const command: Command<ControllersSettings> = {
       askSidecar: async (askCluster) =>
         await withLogsOfUser(await fromSidecar(settings, context), askCluster, settings, terminal),
       listing: (report, view) => controllersListing(report, view, terminal),
-      exitCode: (report) => (settings.exitCode ? exitCodeOf(report, settings, name) : EXIT.success),
+      exitCode: (report) => (settings.exitCode ? chooseExitCode(report, settings, name) : EXIT.success),
       ...(name !== undefined && {
         check: (report, namespaces) => requireController(report, name, namespaces),
         select: (report) => selectControllers(report, name),
@@ -108,7 +110,7 @@ export const command: Command<ControllersSettings> = {
   },
 };
 
-function exitCodeOf(report: ShownReport, settings: ControllersSettings, name: string | undefined): number {
+function chooseExitCode(report: ShownReport, settings: ControllersSettings, name: string | undefined): number {
   if (report.controllers.some(hasProblem)) return EXIT.found;
   // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
   if (name !== undefined && (report.checked ?? report.controllers).length === 0) return EXIT.failure;
@@ -118,7 +120,10 @@ function exitCodeOf(report: ShownReport, settings: ControllersSettings, name: st
     : EXIT.success;
 }
 
-/** An unchecked type keeps its row, but does not change the exit code. */
+/**
+ * Drops the rows whose type is reported as unchecked. They're still printed, but their `unknown` status shouldn't fail
+ * --exit-code.
+ */
 function withoutUnchecked(report: ShownReport): ShownReport {
   const reasons = new Map(report.unchecked?.map(({ type, reason }) => [type, reason]));
   const isUnchecked = ({ resources: own, waiting }: ShownReport["controllers"][number]): boolean =>

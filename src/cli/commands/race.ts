@@ -1,3 +1,8 @@
+// The `race` command. It checks the arguments, reads the manifests and runs a trial, or hands --tests to
+// ../race/suite.ts.
+//
+// If a trial needs a feature that its API server lacks, it runs once more on a downloaded one, if that's available.
+// After Ctrl-C, it still prints what the trial had found so far.
 import {
   KUBECONFIG_PLACEHOLDER,
   readInstallation,
@@ -37,7 +42,7 @@ export const command: Command<RaceSettings> = {
     if (settings.tests) return await raceSuite(settings, program, context);
     const secrets = new SecretValues();
     const remark = (message: string): void => note(terminal, secrets.mask(message));
-    // Ctrl-C must still end the process while it waits for a pipe.
+    // Read the files before we take over signals, so that Ctrl-C still works while we're blocked on a pipe.
     const installation =
       settings.installPaths.length > 0 ? await readInstallation(settings, program, remark) : undefined;
     const { types, samples } = await readTrialFiles(settings, remark, installation?.types);
@@ -103,6 +108,10 @@ function programOf(
   return afterDashes;
 }
 
+/**
+ * Matches a kubeconfig flag or variable set to anything but `{kubeconfig}` or `$KUBECONFIG`. The program would then
+ * bypass the trial, and might write to a real cluster.
+ */
 const OTHER_KUBECONFIG =
   /(?:^|[\s;&|(])(?:--?kubeconfig[ =]|KUBECONFIG=)(?! *["']?(?:\{kubeconfig\}|\$\{?KUBECONFIG\b))/;
 

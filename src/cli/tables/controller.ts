@@ -1,3 +1,5 @@
+// Prints `stalewatch controllers NAME`. A name can select several controllers, such as all of one operator's. They then
+// get a table first, and those that are ok or idle are only described if they have observations.
 import { oneLine } from "../../library/base/index.ts";
 import { withShownName } from "../../controllers/index.ts";
 import { joinStopped } from "../../controllers/page/index.ts";
@@ -9,7 +11,7 @@ import { notRead } from "../unread.ts";
 import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
 import { stepLines } from "./job.ts";
 
-/** Of each list of objects. */
+/** How many waiting objects, and how many write loops, are listed for each controller. */
 const SHOWN = 20;
 
 /** Describes the controllers that a name has selected, like `kubectl describe`, and the selected types that have none. */
@@ -57,7 +59,10 @@ export function controllerListing(
   return { ...listing, summary, version, page };
 }
 
-/** The counts and times of joined controllers are only those of the first. */
+/**
+ * Describes one controller. `isSingle` is false for an entry that `joinStopped` made from several. Its counts and times
+ * are only those of the first, so they're left out.
+ */
 function describe(
   controller: ShownController,
   isSingle: boolean,

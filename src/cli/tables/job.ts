@@ -1,3 +1,7 @@
+// Prints `stalewatch jobs NAME` for one Job: its fields, its timeline, and each finding with evidence and next steps.
+//
+// Having no finding doesn't always mean that a Job is fine. It may be a failed run that a later one has superseded, or
+// its pods may be unreadable, so `explainNoFinding` says which it is.
 import { oneLine } from "../../library/base/index.ts";
 import type { JobsReport, JobView } from "../../jobs/index.ts";
 import { type Finding, kubectl, WHY_NO_LOG } from "../../cluster/findings/index.ts";
@@ -65,7 +69,7 @@ function renderJob(described: Described, { at, unread }: JobsReport, terminal: P
     ...(failedIndexes ? [["Failed indexes:", failedIndexes]] : []),
   ];
   const details = findings.map((finding) => renderFinding(finding, terminal));
-  const verdict = details.length > 0 ? details : [`${verdictOf(job, mayHideFindings(unread), at)}\n`];
+  const verdict = details.length > 0 ? details : [`${explainNoFinding(job, mayHideFindings(unread), at)}\n`];
   const history = titled("Failures", failures);
   return (
     [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n") +
@@ -93,7 +97,9 @@ function neededExcerpt(log: Finding["log"]): readonly string[] {
 const LOST_LEADER =
   'Index 0 has succeeded. If the other indexes are just its workers, they will wait forever. Only in that case, give the next Job a successPolicy with succeededIndexes "0", which stops them whether or not they have finished.';
 
-/** A status cannot show whether a running container makes progress. */
+/**
+ * Says that a Job is still running, and points to its log, because a status can't show whether it's making progress.
+ */
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
   const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
   const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Date.parse(at) - startMs)}`;
@@ -102,7 +108,7 @@ export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader
   return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
 }
 
-function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: string): string {
+function explainNoFinding(job: JobView | undefined, mayLackFindings: boolean, at: string): string {
   if (job?.state === "unknown" || mayLackFindings) return "Cannot determine whether the Job has a problem.";
   if (!job) return "No problem found.";
   if (job.state === "failed")
@@ -113,7 +119,7 @@ function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: strin
   return job.suspended ? "The Job is suspended, and won't get any pods until it is resumed." : "No problem found.";
 }
 
-/** The counts have no name for these two. */
+/** Refines `running` into "failing" or "suspended", which the report counts as running. */
 export function stateOf({ state, suspended, failure }: JobView): string {
   if (state !== "running") return state;
   if (failure !== null) return "failing";

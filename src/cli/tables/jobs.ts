@@ -1,3 +1,8 @@
+// Prints the list of `stalewatch jobs`: the findings, the next step, and a one-line summary. ./list groups and lays out
+// the rows.
+//
+// The summary mustn't give a false all-clear. If something important couldn't be read, it says "Cannot determine", and
+// for an empty namespace, which may be misspelled, it says "No Jobs found" instead of "No stuck Jobs found".
 import { oneLine, pluralize } from "../../library/base/index.ts";
 import { keyOf } from "../../library/kube/index.ts";
 import type { JobsReport } from "../../jobs/index.ts";
@@ -103,7 +108,7 @@ function renderCounts({ findings, healthy, counts: { failed, unknown }, objects,
   return `${healthy === 0 && unknown > 0 ? `${unknown} ${totalText} unknown` : known}${failures}`;
 }
 
-/** Counts of Jobs alone would contradict a table that lists something else. */
+/** Adds ", but 1 CronJob has a finding" if all Jobs are healthy, so that the summary agrees with the table. */
 function renderOthers({ findings, healthy, objects }: JobsReport): string {
   if (findings.length === 0 || healthy < (objects["jobs"] ?? 0) || findings.some(({ deleted }) => deleted)) return "";
   const byKind = Map.groupBy(findings, ({ object: { kind } }) => (kind === "Job" ? "deleted Job" : oneLine(kind)));

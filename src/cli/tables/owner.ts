@@ -1,3 +1,7 @@
+// Prints `stalewatch jobs KIND/NAME` for a CronJob or another owner: its fields, its newest Jobs and their findings.
+//
+// If ten runs failed in the same way, ten descriptions would bury anything else. So findings are grouped by cause, and
+// each group is described once, with the names of the other runs.
 import { oneLine, pluralize } from "../../library/base/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import type { CronJobView, JobsReport, JobView, OwnerName } from "../../jobs/index.ts";
@@ -41,7 +45,7 @@ export function renderOwner(
     ["Kind:", owners.map(({ kind }) => kind).join(", ")],
     ...(cronJob ? scheduleFields(cronJob, Date.parse(report.at)) : []),
   ];
-  return aligned(fields, "") + renderOwned(namespace, verdictOf(namespace, cronJob, report), report, terminal);
+  return aligned(fields, "") + renderOwned(namespace, explainNoFinding(namespace, cronJob, report), report, terminal);
 }
 
 function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly string[])[] {
@@ -56,7 +60,7 @@ function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly s
   ];
 }
 
-function verdictOf(namespace: string, cronJob: CronJobView | undefined, report: JobsReport): string {
+function explainNoFinding(namespace: string, cronJob: CronJobView | undefined, report: JobsReport): string {
   if (mayHideFindings(report.unread) || hasUnknownJob(namespace, report))
     return "Cannot determine whether it has a problem.";
   if (cronJob?.suspended) return "The CronJob is suspended, and won't run until it is resumed.";

@@ -14,7 +14,10 @@ import { cellsOf, HEADER, nameOf, whyInLines, whyInOneLine } from "./text.ts";
 /** Below a longer table, a screen of 24 lines may have no room for the step and the summary. */
 const MAX_UNCOUNTED_LINES = 16;
 
-/** A pipe gets the header first, and one line per row. `young` counts the findings that are not listed. */
+/**
+ * Renders the table. A pipe gets the header first, and one line per row. On a terminal, rows wrap, and a long table
+ * starts with a count. `pending` is the number of findings that aren't listed.
+ */
 export function renderProblems(
   problems: readonly Problem[],
   pending: number,
@@ -52,7 +55,7 @@ export function renderNext(problems: readonly Problem[], { width }: Pick<Termina
   return `\n${fitted(`${title}: ${step.text}`, width)}${command}`;
 }
 
-/** Counts the pending findings that the table leaves out. */
+/** Counts the pending findings that the table leaves out. If it lists any, as with --all, it lists them all. */
 export function unlistedPending({ young: pending = {}, findings }: JobsReport): number {
   if (findings.some(({ state }) => state === "pending")) return 0;
   return Object.values(pending).reduce((sum, one) => sum + one, 0);
@@ -92,7 +95,10 @@ export function renderRepeating({ repeating = [] }: JobsReport, { width }: Pick<
     : "";
 }
 
-/** The same exit code is the same cause only for runs of one CronJob. A pending problem has no owner, but a run has its name. */
+/**
+ * Whether a pending problem repeats a finding. The same message is enough if the finding has a `cause`. Otherwise, as
+ * with an exit code, both must be runs of one CronJob. A pending problem has no owner, so we go by the run's name.
+ */
 function hasSameCause(pending: PendingProblem, { cause, message, object, owner }: Finding): boolean {
   const { namespace, name } = pending.object;
   const isSameCronJob =

@@ -1,4 +1,5 @@
-// Builds the text of a row of the list, which is not yet safe to print.
+// Builds the text of one row in the list of findings. It can contain anything from the cluster, so callers must still
+// sanitize it before printing.
 import { byAge, type ContainerLog, type Finding } from "../../../cluster/findings/index.ts";
 import { formatAge } from "../../output.ts";
 import { statusOf, whyOf } from "../finding.ts";
@@ -63,6 +64,7 @@ function logOf({ main, related }: Problem): ContainerLog | undefined {
   return [main[0], ...blocking].find(({ log }) => log?.line)?.log;
 }
 
+/** Returns the row's reason. If a problem that's still pending caused it, that comes first, and the effect follows. */
 function causeOf({ pendingCause }: Problem, finding: Finding): string {
   if (!pendingCause) return whyOf(finding);
   const { causedBy: _, ...unlinked } = finding;
