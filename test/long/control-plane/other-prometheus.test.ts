@@ -87,8 +87,12 @@ describeReal(
           WAIT,
         );
         await pause(400_000 / SPEED); // longer than the `group_interval`
-        expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual(["firing on-call StalewatchDown"]);
-        expect(sent().map(textOf).at(-1)).toMatch(/^\[us-1\] .*Stalewatch/);
+        // The page comes first, and warns that the sidecar's other alerts will resolve.
+        expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual([
+          "firing on-call StalewatchDown",
+          "resolved platform StalewatchJobFailed",
+        ]);
+        expect(sent().map(textOf).at(2)).toMatch(/^\[us-1\] .*Stalewatch/);
         expect(await firstRows(prometheus)).toContain("Silent clusters: 1");
       },
     );

@@ -116,7 +116,12 @@ const lostLeader: Fault = {
   notifies: "on-call StalewatchLeaderMissing",
   text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
   shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*(No leader|Down) \| /,
-  async inject({ cluster, controllerManager }) {
+  async inject(monitored) {
+    const { cluster, controllerManager } = monitored;
+    // With the real thresholds, the sidecar sees the expired Lease before any Job counts as stuck. It still polls Leases
+    // only every 10 s here, so the shortened thresholds have to allow for that.
+    await monitored.sidecar.stop();
+    await monitored.startSidecar(15_000);
     await controllerManager.kill();
     // Shortens the lease like all other durations. A running leader could not keep one that is so short.
     const lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";

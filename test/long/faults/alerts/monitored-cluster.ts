@@ -102,13 +102,14 @@ export class MonitoredCluster implements AsyncDisposable {
     this.controllerManager = this.#stack.use(await ControllerManager.start(this.cluster, options));
   }
 
-  async startSidecar(): Promise<void> {
+  /** Shortens the thresholds. `headStartMs` is added to all of them but the one for Leases. */
+  async startSidecar(headStartMs = 0): Promise<void> {
     const { authority, admin, directory } = this.cluster;
     const thresholds = checks
       .filter(({ thresholds: { warningMs } }) => Number.isFinite(warningMs))
       .map(({ id, thresholds: { warningMs } }) => ({
         check: id,
-        warning: `${(id === "stale-lock" ? 30_000 : warningMs) / SPEED}ms`,
+        warning: `${id === "stale-lock" ? 30_000 / SPEED : warningMs / SPEED + headStartMs}ms`,
       }));
     writeFileSync(join(directory, "thresholds.yaml"), JSON.stringify(thresholds));
     const args = [
