@@ -18,8 +18,8 @@ const numRuns = trials({ quick: 40, full: 2_000 });
 const alarms = (finding: Finding | undefined): boolean => finding?.state === "stuck" && finding.severity !== "info";
 
 describe("a healthy life of a Job", () => {
-  it("raises no alarm", () => {
-    fc.assert(
+  it("raises no alarm", async () => {
+    await fc.assert(
       fc.property(randomLife, (moments) => {
         for (const [index, { step, from, scene }] of moments.entries()) {
           const until = moments[index + 1]?.from ?? from + 1;
@@ -30,8 +30,8 @@ describe("a healthy life of a Job", () => {
     );
   });
 
-  it("is reported a day after it froze at any step that Kubernetes owes", () => {
-    fc.assert(
+  it("is reported a day after it froze at any step that Kubernetes owes", async () => {
+    await fc.assert(
       fc.property(randomLife, (moments) => {
         for (const { step, from, scene, isWorking } of moments) {
           expect([step, alarms(findingAt(scene, from, from + DAY))]).toEqual([step, !isWorking]);
@@ -96,9 +96,9 @@ describe("a Job that makes no progress", () => {
     ({ id }) => !OTHERS.has(id),
   );
 
-  it("is reported whatever words Kubernetes uses, and without events", () => {
+  it("is reported whatever words Kubernetes uses, and without events", async () => {
     const words = fc.stringMatching(/^Xy[a-z]{1,8}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(words, fc.constantFrom("reworded", "none", "unknown"), (word, events) => {
         for (const { id, scene, since } of cases) {
           const reworded = JSON.stringify(scene, (key, value: unknown) =>

@@ -40,8 +40,8 @@ function stablePartOf(finding: Finding | undefined): Partial<Finding> | undefine
 }
 
 describe("an evaluation of random objects", () => {
-  test("returns a known reason, printable text and valid times", () => {
-    fc.assert(
+  test("returns a known reason, printable text and valid times", async () => {
+    await fc.assert(
       fc.property(randomScene, second, (scene, now) => {
         for (const { finding, dueAt } of evaluationsOf(scene, now)) {
           if (dueAt !== undefined) expect(dueAt).toBeGreaterThan(at(now));
@@ -67,9 +67,9 @@ describe("an evaluation of random objects", () => {
     );
   });
 
-  test("finds nothing new if only the number of ready pods changes, so that the sidecar may skip such an update", () => {
+  test("finds nothing new if only the number of ready pods changes, so that the sidecar may skip such an update", async () => {
     const ready = fc.integer({ min: 1, max: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(randomScene, second, ready, ready, (scene, now, before, after) => {
         const withReady = (count: number): ObjectResult => {
           const { metadata, spec, status } = scene.job ?? job();
@@ -83,8 +83,8 @@ describe("an evaluation of random objects", () => {
     );
   });
 
-  test("depends only on the objects and the time, not on the order of pods, events and Workloads", () => {
-    fc.assert(
+  test("depends only on the objects and the time, not on the order of pods, events and Workloads", async () => {
+    await fc.assert(
       fc.property(randomScene, second, (scene, now) => {
         const before = JSON.stringify(scene);
         const first = evaluationAt(scene, now);
@@ -96,8 +96,8 @@ describe("an evaluation of random objects", () => {
     );
   });
 
-  test("does not change before dueAt while the objects stay the same", () => {
-    fc.assert(
+  test("does not change before dueAt while the objects stay the same", async () => {
+    await fc.assert(
       fc.property(randomScene, second, fc.integer({ min: 1, max: 100_000 }), (scene, now, later) => {
         const first = evaluationAt(scene, now);
         const until =

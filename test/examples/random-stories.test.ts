@@ -255,7 +255,7 @@ function changeRun(infra: Infrastructure, what: string, name: string, now: numbe
 }
 
 test("random crashes, faults and stale caches never lead to concurrent Jobs, and everything is destroyed in the end", async () => {
-  await fc.assert(fc.asyncProperty(stories, follow), {
+  await fc.assert(fc.property(stories, follow), {
     numRuns: trials({ quick: 10, full: 500 }),
   });
 });

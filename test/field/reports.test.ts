@@ -145,7 +145,7 @@ describe("next steps", () => {
     const dump = readFileSync(file, "utf8");
     const words = new Set(dump.split(/[^\w.-]+/));
     const takenMs = Date.parse(TAKEN_AT[`${name}/dump.yaml`] ?? "2026-09-15T12:00:00Z");
-    const property = fc.asyncProperty(fc.nat(2 * 86_400), async (seconds) => {
+    const property = fc.property(fc.nat(2 * 86_400), async (seconds) => {
       const terminal = memoryTerminal();
       const at = new Date(takenMs + seconds * 1_000).toISOString();
       await main(["jobs", "-f", file, "--at", at, "--all", "-o", "json"], { terminal });

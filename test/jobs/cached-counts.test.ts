@@ -1,4 +1,4 @@
-import { assert, asyncProperty } from "fast-check";
+import { assert, property } from "fast-check";
 import { expect, test } from "vitest";
 import { countJobs } from "../../src/cluster/findings/index.ts";
 import { CachedCounts } from "../../src/jobs/cached-counts.ts";
@@ -11,7 +11,7 @@ import { addJob, LiveEvaluation } from "./rig.ts";
 
 test("the counts of the caches equal those of a visit to each Job, after each step of random lives", async () => {
   const seen = new Set<string>();
-  const property = asyncProperty(moves, async (all) => {
+  const agrees = property(moves, async (all) => {
     await using cluster = await EmbeddedCluster.start();
     await using live = await LiveEvaluation.start(cluster);
     addJob(cluster, "done", { status: { conditions: [{ type: "Complete", status: "True" }] } });
@@ -30,6 +30,6 @@ test("the counts of the caches equal those of a visit to each Job, after each st
       }
     }
   });
-  await assert(property, { seed: 1, numRuns: trials({ quick: 3, full: 30 }) });
+  await assert(agrees, { seed: 1, numRuns: trials({ quick: 3, full: 30 }) });
   expect([...seen]).toEqual(expect.arrayContaining(["running", "succeeded", "failed", "stuck"]));
 });

@@ -20,8 +20,8 @@ export function anyBytes(
   parser: Parser,
   maxRepeated: number,
   around: <T>(bytes: Buffer, run: () => Promise<T>) => Promise<T> = (_, run) => run(),
-): fc.IAsyncProperty<[Buffer, number]> {
-  return fc.asyncProperty(inputsOf(parser, maxRepeated), fc.integer({ min: 1, max: 2_000 }), async (bytes, size) => {
+): fc.Property<[Buffer, number]> {
+  return fc.property(inputsOf(parser, maxRepeated), fc.integer({ min: 1, max: 2_000 }), async (bytes, size) => {
     const result = await around(bytes, () => understood(parser, bytes, size));
     return JSON.stringify(result).length <= GROWTH.base + GROWTH.perByte * bytes.length;
   });

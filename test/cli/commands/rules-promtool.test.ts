@@ -81,11 +81,11 @@ function rejected(files: readonly object[]): ReadonlySet<number> {
 }
 
 /** Divides a sample of the texts by what promtool says about a rule with each. */
-function judged(
+async function judged(
   texts: fc.Arbitrary<string>,
   ruleOf: (text: string) => object,
-): Record<"accepted" | "refused", string[]> {
-  const sample = [...new Set(fc.sample(texts, SAMPLE))];
+): Promise<Record<"accepted" | "refused", string[]>> {
+  const sample = [...new Set(await fc.sample(texts, SAMPLE))];
   const refused = rejected(
     sample.map((text) => ({ groups: [{ name: "a", rules: [{ alert: "A", ...ruleOf(text) }] }] })),
   );
@@ -97,8 +97,8 @@ function judged(
 const rules = (...argv: string[]) => stalewatch("rules", ...argv);
 
 describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
-  it("accept every template that promtool accepts", () => {
-    const { accepted, refused } = judged(mistyped(template, '{}()|."`$-, \n:=1'), (a) => ({
+  it("accept every template that promtool accepts", async () => {
+    const { accepted, refused } = await judged(mistyped(template, '{}()|."`$-, \n:=1'), (a) => ({
       expr: "up",
       labels: { a },
     }));
@@ -106,8 +106,10 @@ describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
     expect(refused.filter((text) => templateProblem(text) !== undefined)).not.toEqual([]);
   });
 
-  it("accept the same selectors", () => {
-    const { accepted, refused } = judged(mistyped(selector, "\"'`\\(),= \n\u00a0"), (a) => ({ expr: `up{${a}}` }));
+  it("accept the same selectors", async () => {
+    const { accepted, refused } = await judged(mistyped(selector, "\"'`\\(),= \n\u00a0"), (a) => ({
+      expr: `up{${a}}`,
+    }));
     expect(accepted.filter((text) => selectorProblem(text) !== undefined)).toEqual([]);
     expect(refused.filter((text) => selectorProblem(text) === undefined)).toEqual([]);
   });
@@ -124,7 +126,7 @@ describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
   it("read the same text for every label, as YAML 1.1 too", async () => {
     const odd = String.raw`yes No on y ~ null 1.10 010 0o7 0x_1 1_000 1e3 1:30 .inf -.5 2026-01-02 << = #a a:b *a &a !a | > % @ ' " \ - ?`;
     const characters = fc.constantFrom(...Array.from("a1 \t\n\r:#'\"\\,-\0\x1b\x7f\x85\xa0\u2028\ufeff\uffffé😀"));
-    const values = [...odd.split(" "), "", ...fc.sample(several(characters, 6), { seed: 1, numRuns: 60 })];
+    const values = [...odd.split(" "), "", ...(await fc.sample(several(characters, 6), { seed: 1, numRuns: 60 }))];
     const labels = { y: "a", on: "a", Null: "a", ...Object.fromEntries(values.map((value, at) => [`a${at}`, value])) };
     const escaped = JSON.stringify({ label: labels }).replaceAll("\ufeff", String.raw`\ufeff`);
     const { out } = await rules("--config", fileOf(escaped));

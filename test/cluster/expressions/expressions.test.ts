@@ -122,11 +122,11 @@ function texts(...units: string[]) {
 }
 
 describe("a pattern", () => {
-  it("matches what its regular expression does", () => {
+  it("matches what its regular expression does", async () => {
     const agrees = fc.property(texts("a", "b", "*"), texts("a", "b"), (pattern, text) => {
       expect(matcherOf(pattern)(text)).toBe(new RegExp(`^${pattern.replaceAll("*", ".*")}$`).test(text));
     });
-    fc.assert(agrees, { numRuns: 2_000 });
+    await fc.assert(agrees, { numRuns: 2_000 });
   });
 
   it.each([

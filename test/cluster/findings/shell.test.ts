@@ -37,8 +37,8 @@ describe("a value in a printed command", () => {
     expect(shell`-p ${jsonWord(["\\'"])}`).toBe(String.raw`-p '["'\\''\\''\''"]'`);
   });
 
-  it("arrives unchanged as one argument", () => {
-    const { script, expected } = pastedWords();
+  it("arrives unchanged as one argument", async () => {
+    const { script, expected } = await pastedWords();
     expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(expected);
   });
 });

@@ -40,12 +40,12 @@ describe("groupsOf", () => {
     expect(groupByCause([finding("a"), finding("b", more)])).toEqual([]);
   });
 
-  it("counts all members and names the 20 oldest, in any order", () => {
+  it("counts all members and names the 20 oldest, in any order", async () => {
     const findings = Array.from({ length: 200 }, (_, index) => finding(`a-${index}`));
     const [expected] = groupByCause(findings);
     expect(expected).toMatchObject({ members: 200 });
     expect(expected?.objects).toHaveLength(20);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(findings, { minLength: 200 }), (shuffled) => {
         expect(groupByCause(shuffled)).toEqual([expected]);
       }),

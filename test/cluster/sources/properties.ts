@@ -60,7 +60,7 @@ export function dumpProperties(numRuns: number): void {
   describe("any file", () => {
     it("can be read and evaluated", async () => {
       await fc.assert(
-        fc.asyncProperty(texts, fc.integer({ min: 1, max: 64 }), async (bytes, chunk) => {
+        fc.property(texts, fc.integer({ min: 1, max: 64 }), async (bytes, chunk) => {
           evaluated(await dumpOf(bytes, chunk));
         }),
         { numRuns },
@@ -75,7 +75,7 @@ export function dumpProperties(numRuns: number): void {
         recordedLines,
       );
       await fc.assert(
-        fc.asyncProperty(fc.array(lines, { maxLength: 5 }), async (all) => {
+        fc.property(fc.array(lines, { maxLength: 5 }), async (all) => {
           writeFileSync(path, all.join("\n"));
           const options = { stepMs: 3_600_000 };
           const replayed = await replayFile(path, options).catch((failure: unknown) => ({ failure }));
@@ -87,7 +87,7 @@ export function dumpProperties(numRuns: number): void {
 
     it("contains the same objects and findings in JSON and YAML", async () => {
       await fc.assert(
-        fc.asyncProperty(objects, async (all) => {
+        fc.property(objects, async (all) => {
           const [json, yaml] = [await dumpOf(jsonList(all)), await dumpOf(yamlList(all))];
           for (const kind of recordedTypes())
             expect([...yaml.snapshot.list(kind)]).toEqual([...json.snapshot.list(kind)]);
@@ -101,7 +101,7 @@ export function dumpProperties(numRuns: number): void {
     it("loses only the last objects if it is truncated", async () => {
       const all = ["a", "b", "c", "d"].map((name) => wireJob(name));
       await fc.assert(
-        fc.asyncProperty(fc.boolean(), fc.double({ min: 0, max: 1, noNaN: true }), async (asYaml, part) => {
+        fc.property(fc.boolean(), fc.double({ min: 0, max: 1, noNaN: true }), async (asYaml, part) => {
           const text = asYaml ? yamlList(all) : jsonList(all);
           const cut = text.slice(0, Math.floor(part * text.length));
           const names = jobNames(await dumpOf(cut));

@@ -245,7 +245,7 @@ describe("whatever a tenant writes", () => {
 
   it("a grant is for the operator's account, an ordinary permission and the namespace of the object", async () => {
     let grants = 0;
-    const property = fc.asyncProperty(scenes, async ({ hasRoles, texts, name, component, account, ...scene }) => {
+    const property = fc.property(scenes, async ({ hasRoles, texts, name, component, account, ...scene }) => {
       const annotations = {
         "meta.helm.sh/release-name": name,
         "meta.helm.sh/release-namespace": "ops",

@@ -217,7 +217,7 @@ describe("the delay of observedGeneration", () => {
     // Delays are not measured if the watch of the head is silent for longer.
     const late = fc.integer({ min: 0, max: 25_000 });
     await fc.assert(
-      fc.asyncProperty(wait, late, wait, fc.boolean(), async (delayMs, lateness, before, lateHead) => {
+      fc.property(wait, late, wait, fc.boolean(), async (delayMs, lateness, before, lateHead) => {
         await using other = await EmbeddedCluster.start();
         other.register({ ...widgets, subresources: ["status"] });
         const make = (size: number, observed: number) =>

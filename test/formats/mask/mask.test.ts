@@ -204,8 +204,8 @@ describe("the mask", () => {
     .array(fc.tuple(fc.constantFrom(...pieces), fc.constantFrom("", " ", "\n")), { maxLength: 8 })
     .map((parts) => parts.flat().join(""));
 
-  it("changes nothing the second time, and keeps the number of lines", () => {
-    fc.assert(
+  it("changes nothing the second time, and keeps the number of lines", async () => {
+    await fc.assert(
       fc.property(texts, (text) => {
         const once = masked(text);
         expect(masked(once)).toBe(once);

@@ -139,8 +139,8 @@ describe.skipIf(promtoolMissing)("random stories of workloads", { timeout: 900_0
   const seeds = Array.from({ length: trials({ quick: 1, full: 12 }) }, (_, index) => index + 1);
 
   it.each(seeds)("the alerts and the page are true in every minute: seed %i", async (seed) => {
-    const all = fc.sample(stories, { seed, numRuns: STORIES_PER_TRIAL, unbiased: true });
-    const [restartAt = 0] = fc.sample(fc.integer({ min: 30, max: 280 }), { seed, numRuns: 1, unbiased: true });
+    const all = await fc.sample(stories, { seed, numRuns: STORIES_PER_TRIAL, unbiased: true });
+    const [restartAt = 0] = await fc.sample(fc.integer({ min: 30, max: 280 }), { seed, numRuns: 1, unbiased: true });
     const { series, workloads, moments } = await play(all, restartAt);
     const notified = notificationsIn(series);
     expect(notified.filter(({ labels }) => !labels["namespace"])).toEqual([]);

@@ -75,9 +75,9 @@ function findingsIn(cluster: TestCluster, now: number): readonly Finding[] {
 }
 
 describe("the life of a CronJob", () => {
-  it("has a warning a day after it freezes at a step that Kubernetes owes, and none before that step", () => {
+  it("has a warning a day after it freezes at a step that Kubernetes owes, and none before that step", async () => {
     const steps = fc.constantFrom("create the Job", "list it as active", "see it finish");
-    fc.assert(
+    await fc.assert(
       fc.property(lives, steps, fc.boolean(), (life, step, isWatched) => {
         const dueMs = life.times[3];
         const earlier = life.times.slice(0, 3).map((ms) => dueRun(ms, "Complete"));
@@ -103,13 +103,13 @@ describe("the life of a CronJob", () => {
     );
   });
 
-  it("is a problem in cronjobs if and only if it is one in jobs", () => {
+  it("is a problem in cronjobs if and only if it is one in jobs", async () => {
     const fates = fc.array(
       fc.record({ result: fc.constantFrom("Complete", "Failed", "running"), isKept: fc.boolean() }),
       { minLength: 1, maxLength: 4 },
     );
     const minutes = fc.oneof(fc.integer({ min: 5, max: 70 }), fc.integer({ min: 5, max: 3_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(lives, fates, minutes, (life, runs, later) => {
         const listed = runs.map(({ result }, index) => dueRun(life.times[index] as number, result));
         const kept = listed.filter((job, index) => !isFinishedJob(job) || runs[index]?.isKept);

@@ -66,8 +66,8 @@ function withoutAge({ finding }: ObjectResult) {
 }
 
 describe("an evaluation of a random CronJob", () => {
-  it("does not depend on the order of objects", () => {
-    fc.assert(
+  it("does not depend on the order of objects", async () => {
+    await fc.assert(
       fc.property(cronJobs, jobs, events, moments, (object, some, about, now) => {
         const turned: CronJob = {
           ...object,
@@ -81,8 +81,8 @@ describe("an evaluation of a random CronJob", () => {
     );
   });
 
-  it("does not change before dueAt while the objects stay the same", () => {
-    fc.assert(
+  it("does not change before dueAt while the objects stay the same", async () => {
+    await fc.assert(
       fc.property(cronJobs, jobs, events, moments, fc.double({ min: 0, max: 1, noNaN: true }), (...given) => {
         const [object, some, about, now, share] = given;
         const around = { jobs: some, events: about };
@@ -95,8 +95,8 @@ describe("an evaluation of a random CronJob", () => {
     );
   });
 
-  it("is the same after a restart, except for observed states", () => {
-    fc.assert(
+  it("is the same after a restart, except for observed states", async () => {
+    await fc.assert(
       fc.property(cronJobs, jobs, moments, moments, (object, some, earlier, now) => {
         // Whether the CronJob was suspended when it skipped a run is an observed state.
         fc.pre(earlier < now && object.spec.startingDeadlineSeconds !== SHORT_DEADLINE_SECONDS);

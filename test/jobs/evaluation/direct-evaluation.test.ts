@@ -1,4 +1,4 @@
-import { type Arbitrary, array, assert, asyncProperty, constantFrom, integer, oneof, record } from "fast-check";
+import { type Arbitrary, array, assert, property, constantFrom, integer, oneof, record } from "fast-check";
 import { expect, test } from "vitest";
 import { hasEvaluatedFirstLists, isEvaluatingFirstLists } from "../../../src/jobs/evaluation/namespace-evaluators.ts";
 import { lookupResources } from "../../../src/cluster/objects/index.ts";
@@ -95,7 +95,7 @@ test.each([
 ])("the findings about %s are those of a full evaluation after every event", async (_, stories) => {
   const found = new Set<string>();
   await assert(
-    asyncProperty<[readonly (Move | RunChange)[]]>(stories, async (story) => {
+    property<[readonly (Move | RunChange)[]]>(stories, async (story) => {
       for (const check of await expectSameFindings(story)) found.add(check);
     }),
     { numRuns: trials({ quick: 3, full: 300 }) },

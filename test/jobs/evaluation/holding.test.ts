@@ -1,4 +1,4 @@
-import { assert, asyncProperty } from "fast-check";
+import { assert, property } from "fast-check";
 import { expect, test } from "vitest";
 import { compareText } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
@@ -54,7 +54,7 @@ test("any history gives the same warnings with and without holding", async () =>
   const warned = new Set<string>();
   let saved = 0;
   await assert(
-    asyncProperty(histories, async (history) => {
+    property(histories, async (history) => {
       const { checks, evaluations } = await expectSameWarnings(history);
       for (const check of checks) warned.add(check);
       saved += (evaluations[0] ?? 0) - (evaluations[1] ?? 0);

@@ -1,4 +1,4 @@
-import { assert, asyncProperty, integer, shuffledSubarray } from "fast-check";
+import { assert, property, integer, shuffledSubarray } from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { LiveEvaluation } from "../rig.ts";
@@ -29,7 +29,7 @@ describe("findings", () => {
     expect(expected.map((finding) => (finding as { kind: string }).kind)).toHaveLength(6);
     const orders = shuffledSubarray(Object.keys(steps), { minLength: Object.keys(steps).length });
     await assert(
-      asyncProperty(orders, async (names) => {
+      property(orders, async (names) => {
         expect(await findingsAfter(names)).toEqual(expected);
       }),
       { numRuns: trials({ quick: 2, full: 10 }) },
@@ -38,7 +38,7 @@ describe("findings", () => {
 
   test("are the same for an evaluator that starts later", async () => {
     await assert(
-      asyncProperty(integer({ min: 0, max: 7_200 }), async (seconds) => {
+      property(integer({ min: 0, max: 7_200 }), async (seconds) => {
         await using cluster = await EmbeddedCluster.start();
         await using first = await LiveEvaluation.start(cluster);
         for (const step of Object.values(steps)) step(cluster);

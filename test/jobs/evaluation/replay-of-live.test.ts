@@ -1,4 +1,4 @@
-import { array, assert, asyncProperty, constantFrom, integer, record as recordOf } from "fast-check";
+import { array, assert, property, constantFrom, integer, record as recordOf } from "fast-check";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
@@ -141,7 +141,7 @@ beforeEach(() => {
 if (isFullRun)
   test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
     await assert(
-      asyncProperty(steps, async (story) => {
+      property(steps, async (story) => {
         const path = join(folderOf({}), "recording.ndjson");
         const live = await recordLive(path, (cluster) => simulate(cluster, story));
         const replayed = alertsOf((await replayFile(path, { stepMs: 10_000 })).report);
@@ -231,7 +231,7 @@ if (isFullRun)
     { timeout: 600_000 },
     async () => {
       await assert(
-        asyncProperty(moves, async (story) => void (await expectSameAsReplay(story))),
+        property(moves, async (story) => void (await expectSameAsReplay(story))),
         { numRuns: 20, endOnFailure: true },
       );
     },

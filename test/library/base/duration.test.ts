@@ -98,16 +98,16 @@ describe("formatDuration", () => {
   });
 });
 
-test("parsing a formatted duration returns the same seconds below an hour", () => {
-  fc.assert(
+test("parsing a formatted duration returns the same seconds below an hour", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -3_599, max: 3_599 }), (seconds) => {
       expect(parseDuration(formatDuration(seconds * 1_000)) + 0).toBe(seconds * 1_000);
     }),
   );
 });
 
-test("a formatted duration is accurate to its last unit", () => {
-  fc.assert(
+test("a formatted duration is accurate to its last unit", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 10 * 86_400_000 }), (ms) => {
       const unit = ms < 1_000 ? 1 : ms < 10_000 ? 100 : ms < 3_600_000 ? 1_000 : ms < 86_400_000 ? 60_000 : 3_600_000;
       expect(Math.abs(parseDuration(formatDuration(ms)) - ms)).toBeLessThanOrEqual(unit);

@@ -25,8 +25,8 @@ describe("oneLine", () => {
     expect(oneLine(text)).toBe(line);
   });
 
-  test("escapes only control characters, format characters and line separators", () => {
-    fc.assert(
+  test("escapes only control characters, format characters and line separators", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         const line = oneLine(text);
         expect(line).toMatch(/^[^\p{Cc}\p{Cf}\u2028\u2029]*$/u);

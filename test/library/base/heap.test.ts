@@ -13,8 +13,8 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.record({ type: fc.constant("pop" as const) }) },
 );
 
-test("behaves like a sorted list with one entry per key", () => {
-  fc.assert(
+test("behaves like a sorted list with one entry per key", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
       const heap = new KeyedHeap<string>();
       // Sorting is stable, so equal entries keep their order.
@@ -48,8 +48,8 @@ test("behaves like a sorted list with one entry per key", () => {
   );
 });
 
-test("keeps the order of equal entries", () => {
-  fc.assert(
+test("keeps the order of equal entries", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 200 }), (orders) => {
       const heap = new KeyedHeap<number>();
       for (const [key, order] of orders.entries()) heap.set(key, order);

@@ -11,8 +11,8 @@ test("returns the same numbers only for the same seed", () => {
   expect(draw(1)).not.toEqual(draw(2));
 });
 
-test("spreads its numbers evenly over [0, 1)", () => {
-  fc.assert(
+test("spreads its numbers evenly over [0, 1)", async () => {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const random = seededRandom(seed);
       const tenths = Array.from({ length: 10 }, () => 0);

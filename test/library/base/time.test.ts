@@ -43,8 +43,8 @@ test.each(["", "2026", "11:00Z", "June 1", "2026-6-1", "2026-06-01T11Z", "2026-0
   },
 );
 
-test("parses every time that Date prints", () => {
-  fc.assert(
+test("parses every time that Date prints", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: Date.UTC(9999, 0) }), (time) => {
       expect(parseTime(new Date(time).toISOString())).toEqual({ ms: time, lacks: undefined });
     }),

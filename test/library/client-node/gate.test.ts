@@ -185,23 +185,20 @@ it("no Job is created twice, with any order and concurrency of awaited writes, a
     seed: fc.nat(),
     changes: fc.array(fc.tuple(fc.constantFrom("a", "b", "c", "d"), fc.nat(300)), { minLength: 4, maxLength: 12 }),
   });
-  const property = fc.asyncProperty(
-    stories,
-    async ({ watchMs, responseMs, lostResponses, seed, changes, ...setup }) => {
-      const random = seededRandom(seed);
-      await using app = await application({ ...setup, workMs: () => Math.floor(random() * 200) });
-      app.faults.delay(resources.jobs, watchMs);
-      if (lostResponses > 0) app.faults.loseAnswers({ match: { verb: "create" }, times: lostResponses });
-      app.faults.slowRequests({ match: { verb: "create" }, ms: responseMs });
-      for (const [name, ms] of changes) {
-        app.touch(name);
-        await app.advance(ms);
-      }
-      await app.advance(4 * watchMs + 20_000);
-      const expected = new Set(changes.flatMap(([name]) => setup.parts.map((part) => name + part)));
-      expect(app.created()).toEqual([...expected].toSorted());
-    },
-  );
+  const property = fc.property(stories, async ({ watchMs, responseMs, lostResponses, seed, changes, ...setup }) => {
+    const random = seededRandom(seed);
+    await using app = await application({ ...setup, workMs: () => Math.floor(random() * 200) });
+    app.faults.delay(resources.jobs, watchMs);
+    if (lostResponses > 0) app.faults.loseAnswers({ match: { verb: "create" }, times: lostResponses });
+    app.faults.slowRequests({ match: { verb: "create" }, ms: responseMs });
+    for (const [name, ms] of changes) {
+      app.touch(name);
+      await app.advance(ms);
+    }
+    await app.advance(4 * watchMs + 20_000);
+    const expected = new Set(changes.flatMap(([name]) => setup.parts.map((part) => name + part)));
+    expect(app.created()).toEqual([...expected].toSorted());
+  });
   await fc.assert(property, { seed: 1, numRuns: trials({ quick: 20, full: 300 }), endOnFailure: true });
 });
 

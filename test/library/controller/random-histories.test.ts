@@ -168,7 +168,7 @@ async function follow(story: Story): Promise<void> {
 }
 
 test("random faults never lead to overlapping reconciles, duplicates or missed changes", async () => {
-  await fc.assert(fc.asyncProperty(stories, follow), {
+  await fc.assert(fc.property(stories, follow), {
     numRuns: trials({ quick: 50, full: 10_000 }),
   });
 });

@@ -5,8 +5,8 @@ import { compareVersions, isComparableVersion, versionToMetric } from "../../../
 const digits = fc.bigInt({ min: 1n, max: 2n ** 128n });
 
 describe("compareVersions", () => {
-  it("compares numbers of up to 128 bits", () => {
-    fc.assert(
+  it("compares numbers of up to 128 bits", async () => {
+    await fc.assert(
       fc.property(digits, digits, (a, b) => {
         expect(compareVersions(String(a), String(b))).toBe(a < b ? -1 : a > b ? 1 : 0);
       }),
@@ -24,10 +24,12 @@ describe("compareVersions", () => {
 });
 
 describe("versionToMetric", () => {
-  it("returns the last 15 digits", () => {
+  it("returns the last 15 digits", async () => {
     expect(versionToMetric("42")).toBe(42);
     expect(versionToMetric("999999999999999")).toBe(999_999_999_999_999);
     expect(versionToMetric("1000000000000007")).toBe(7);
-    fc.assert(fc.property(digits, (version) => versionToMetric(String(version)) === Number(version % 10n ** 15n)));
+    await fc.assert(
+      fc.property(digits, (version) => versionToMetric(String(version)) === Number(version % 10n ** 15n)),
+    );
   });
 });

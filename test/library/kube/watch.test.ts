@@ -108,7 +108,7 @@ describe.each(wires)("watch over $name", (wire) => {
   it("may be split into any number of chunks", async () => {
     const all = Buffer.concat([...stream, ...stream]);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(all.length), { maxLength: 30 }), async (cuts) => {
+      fc.property(fc.array(fc.nat(all.length), { maxLength: 30 }), async (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), all.length];
         const body = at.slice(1).map((end, index) => all.subarray(at[index], end));
         expect((await watched({ headers: wire.headers, body })).events).toEqual([...expected, ...expected]);

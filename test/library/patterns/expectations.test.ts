@@ -215,7 +215,7 @@ class NaiveExpectations {
   }
 }
 
-test("behaves like a naive model", () => {
+test("behaves like a naive model", async () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("create" as const), count: fc.integer({ min: 1, max: 3 }) }),
     fc.record({ do: fc.constant("answer" as const) }),
@@ -227,7 +227,7 @@ test("behaves like a naive model", () => {
     fc.record({ do: fc.constant("see deletion" as const), nth: fc.nat(3) }),
     fc.record({ do: fc.constant("wait" as const), ms: fc.constantFrom(1_000, FIVE_MINUTES - 500, FIVE_MINUTES + 1) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       let now = 0;
       const ours = new Expectations({

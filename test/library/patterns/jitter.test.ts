@@ -67,8 +67,8 @@ describe("the jitter", () => {
     expect(jitterMs(uid, DRIFT_MS)).toBe(ms);
   });
 
-  test("is the same share of any interval", () => {
-    fc.assert(
+  test("is the same share of any interval", async () => {
+    await fc.assert(
       fc.property(fc.uuid(), fc.integer({ min: 1_000, max: 86_400_000 }), (uid, ms) => {
         const share = jitterMs(uid, 1e13) / 1e12;
         expect(jitterMs(uid, ms) - share * (ms / 10)).toBeGreaterThan(-1.01);

@@ -167,8 +167,8 @@ describe("for random input", () => {
     ),
   });
 
-  test("starts no operation that has to wait", () => {
-    fc.assert(
+  test("starts no operation that has to wait", async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const next = nextAction(options, NOW);
         if (next?.start === undefined) return;
@@ -181,8 +181,8 @@ describe("for random input", () => {
     );
   });
 
-  test("returns an action unless there is no reason for one", () => {
-    fc.assert(
+  test("returns an action unless there is no reason for one", async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const next = nextAction(options, NOW);
         const { waitsFor, startNow, due, inputChangePending } = options;
@@ -193,8 +193,8 @@ describe("for random input", () => {
     );
   });
 
-  test("chooses the earliest run if nothing has to wait", () => {
-    fc.assert(
+  test("chooses the earliest run if nothing has to wait", async () => {
+    await fc.assert(
       fc.property(fc.array(run, { minLength: 1, maxLength: 6 }), (due) => {
         const next = nextAction({ due }, NOW);
         const [earliest] = due.toSorted((a, b) => a.at - b.at);

@@ -77,10 +77,10 @@ describe("a backoff", () => {
     expect(retry.backoff("refresh", runs, NOW)).toBeUndefined();
   });
 
-  test("does not depend on the order of the runs", () => {
+  test("does not depend on the order of the runs", async () => {
     const runs = history("failed", "succeeded", "failed", "interrupted", "failed");
     const expected = retry.backoff("apply", runs, NOW);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(runs, { minLength: runs.length }), (shuffled) => {
         expect(retry.backoff("apply", shuffled, NOW)).toEqual(expected);
       }),

@@ -137,9 +137,9 @@ describe("a lease with invalid fields", () => {
   );
 });
 
-test("a free lease does not become held again with time", () => {
+test("a free lease does not become held again with time", async () => {
   const holder = fc.record({ job: fc.constantFrom(null, running, finished), podIsRunning: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(holder, fc.nat(10_000), fc.nat(10_000), (status, seconds, more) => {
       const [sooner, later] = [seconds, seconds + more].map((age) => runLeaseState(lease(age), status, NOW).held);
       if (sooner === false) expect(later).toBe(false);

@@ -31,8 +31,8 @@ describe("a run", () => {
     expect(drift.due({ uid: UID, last: NOW, everyMs }, NOW)?.at).toBe(NOW + everyMs + 38_270);
   });
 
-  test("does not depend on the current time", () => {
-    fc.assert(
+  test("does not depend on the current time", async () => {
+    await fc.assert(
       fc.property(fc.uuid(), fc.nat(30 * MINUTE), (uid, laterMs) => {
         const first = drift.due({ uid, last: NOW }, NOW);
         expect(drift.due({ uid, last: NOW }, NOW + laterMs)).toEqual(first);
@@ -100,8 +100,8 @@ describe("after a clock change", () => {
     expect(refreshAfterApply.due({ uid: UID, since: NOW, last: NOW + HOUR }, NOW)?.at).toBe(NOW);
   });
 
-  test("of any size, no run is due later than in one interval, its jitter and one minute", () => {
-    fc.assert(
+  test("of any size, no run is due later than in one interval, its jitter and one minute", async () => {
+    await fc.assert(
       fc.property(fc.uuid(), fc.integer({ min: -86_400_000, max: 86_400_000 }), (uid, offset) => {
         const at = drift.due({ uid, last: NOW + offset }, NOW)?.at ?? Number.NaN;
         expect(at).toBeLessThan(NOW + 30 * MINUTE * 1.1 + MINUTE);

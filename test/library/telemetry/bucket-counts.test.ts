@@ -1,4 +1,4 @@
-import { array, assert, asyncProperty, constantFrom, record } from "fast-check";
+import { array, assert, property, constantFrom, record } from "fast-check";
 import { Histogram } from "prom-client";
 import { expect, test } from "vitest";
 import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
@@ -8,7 +8,7 @@ const observations = array(record({ team: constantFrom("a", "b"), value: constan
 
 test("a histogram has the samples that prom-client would have, also after a series was removed", async () => {
   await assert(
-    asyncProperty(observations, observations, async (before, after) => {
+    property(observations, observations, async (before, after) => {
       const meter = new PrometheusMeter({ processMetrics: false });
       const common = { name: "wait_seconds", help: "Waits.", buckets };
       const ours = meter.histogram({ ...common, type: "histogram", labels: { team: "open" }, stability: "ALPHA" });

@@ -305,7 +305,7 @@ describe("PrometheusMeter per-object families", () => {
       stability: "ALPHA",
     };
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         const cached = meterWith().meter;
         const rendered = meterWith().meter;
         for (const [meter, definition] of [

@@ -50,7 +50,7 @@ function after(state: State, frames: readonly Frame[]): State {
 
 test("reads and restores every version in the history", async () => {
   await fc.assert(
-    fc.asyncProperty(writes, fc.nat(), async (history, pick) => {
+    fc.property(writes, fc.nat(), async (history, pick) => {
       await using cluster = await EmbeddedCluster.start({ baseVersion: 2n ** 60n });
       const past = new Map([[cluster.currentVersion(), cluster.objects.list(configMaps)]]);
       for (const write of history) {
@@ -72,7 +72,7 @@ test.each(["", "&labelSelector=l%3D1", "&labelSelector=l%21%3D1"])(
   "a watch from any version leads to the current state (%s)",
   async (selector) => {
     await fc.assert(
-      fc.asyncProperty(writes, writes, async (before, since) => {
+      fc.property(writes, writes, async (before, since) => {
         await using cluster = await EmbeddedCluster.start();
         for (const write of before) perform(cluster, write);
         const transport = cluster.transport();
@@ -93,7 +93,7 @@ test.each(["", "&labelSelector=l%3D1", "&labelSelector=l%21%3D1"])(
 
 test("pages of any size return one consistent list despite writes in between", async () => {
   await fc.assert(
-    fc.asyncProperty(writes, writes, fc.integer({ min: 1, max: 3 }), async (before, between, limit) => {
+    fc.property(writes, writes, fc.integer({ min: 1, max: 3 }), async (before, between, limit) => {
       await using cluster = await EmbeddedCluster.start();
       for (const write of before) perform(cluster, write);
       const expected = cluster.objects.list(configMaps);

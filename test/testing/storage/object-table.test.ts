@@ -14,7 +14,7 @@ function sortedOf(objects) {
   return [...objects.keys()].toSorted((a, b) => (a < b ? -1 : 1)).map((key) => objects.get(key));
 }
 
-test("a table lists its current objects by key, and later writes change no earlier list or copy", () => {
+test("a table lists its current objects by key, and later writes change no earlier list or copy", async () => {
   const property = fc.property(steps, (history) => {
     const table = new ObjectTable();
     const objects = new Map();
@@ -37,5 +37,5 @@ test("a table lists its current objects by key, and later writes change no earli
     expect(table.sorted()).toEqual(sortedOf(objects));
     for (const { read, expected } of earlier) expect(read()).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

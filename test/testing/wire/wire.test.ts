@@ -145,7 +145,7 @@ test("every request gets a response, however malformed", async () => {
   );
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] } };
   await fc.assert(
-    fc.asyncProperty(target, body, type, async ([method, path], text, contentType) => {
+    fc.property(target, body, type, async ([method, path], text, contentType) => {
       for (const [kind, name] of [
         ["configMaps", "a"],
         ["configMaps", "b"],

@@ -73,8 +73,8 @@ describe("Schedule and the cron library of kube-controller-manager", () => {
 });
 
 describe("Schedule", () => {
-  it("returns a later time whose minute matches in its time zone", () => {
-    fc.assert(
+  it("returns a later time whose minute matches in its time zone", async () => {
+    await fc.assert(
       fc.property(lines, zones, instants, (line, zone, after) => {
         const at = parsed(line, zone).next(after);
         expect(at).toBeGreaterThan(after);
@@ -86,8 +86,8 @@ describe("Schedule", () => {
     );
   });
 
-  it("returns the same missed times for an interval and its parts", () => {
-    fc.assert(
+  it("returns the same missed times for an interval and its parts", async () => {
+    await fc.assert(
       fc.property(
         lines,
         zones,
@@ -151,7 +151,7 @@ describe("Schedule", () => {
     expect(parsed("@every 1h").next(after)).toBeUndefined();
   });
 
-  it("reports why a schedule is invalid, and never throws", () => {
+  it("reports why a schedule is invalid, and never throws", async () => {
     expect(CronSchedule.parse(`@every ${"9".repeat(400)}h`, undefined)).toMatchObject({
       reason: "UnparseableSchedule",
     });
@@ -163,7 +163,7 @@ describe("Schedule", () => {
       fc.string(),
       fc.string({ unit: fc.constantFrom("*", "/", "-", ",", "?", "0", "1", "9", " ", "@", "L", "W", "#", "TZ=") }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(strange, fc.option(fc.string(), { nil: undefined }), (line, zone) => {
         const result = CronSchedule.parse(line, zone);
         if ("schedule" in result) result.schedule.next(0);

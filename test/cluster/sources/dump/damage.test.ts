@@ -115,7 +115,7 @@ describe.each(["jobs", "controllers"])("stalewatch %s", (command) => {
   it("gives the clean report with any damages, or says that it is incomplete", async () => {
     const { "a cut before the last status": cut, ...later } = OTHERS;
     const damages = fc.subarray([cut as (text: string) => string, ...Object.values(HARMLESS), ...Object.values(later)]);
-    const property = fc.asyncProperty(fc.shuffledSubarray(ITEMS, { minLength: 4 }), damages, async (items, chosen) => {
+    const property = fc.property(fc.shuffledSubarray(ITEMS, { minLength: 4 }), damages, async (items, chosen) => {
       const damaged = chosen.reduce((text, damage) => damage(text), textOf(items));
       expect([await verdictOf(command, textOf(items)), undefined]).toContain(await verdictOf(command, damaged));
     });

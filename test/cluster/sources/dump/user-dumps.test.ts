@@ -205,7 +205,7 @@ describe("a compressed file that is cut", () => {
     expect(await isComplete(whole.length)).toBe(true);
     const examples = [0, 1, 2, 3, 5, 6, whole.length - 8, whole.length - 1].map((length): [number] => [length]);
     await fc.assert(
-      fc.asyncProperty(fc.nat(whole.length - 1), async (length) => !(await isComplete(length))),
+      fc.property(fc.nat(whole.length - 1), async (length) => !(await isComplete(length))),
       { numRuns: trials({ quick: 40, full: 2_000 }), examples },
     );
   });

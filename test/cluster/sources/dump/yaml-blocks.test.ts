@@ -31,7 +31,7 @@ describe("a YAML dump, whose unused blocks are skipped,", () => {
       newline: fc.constantFrom("\n", "\r\n"),
     });
     await fc.assert(
-      fc.asyncProperty(values, values, values, texts, layouts, async (managedFields, template, extra, note, layout) => {
+      fc.property(values, values, values, texts, layouts, async (managedFields, template, extra, note, layout) => {
         const { metadata, spec, status, ...type } = wireJob("a");
         const job = {
           ...type,

@@ -69,12 +69,12 @@ test("summaries give the same evaluation in the scenes of all checks", () => {
       for (const second of [100, 1_000, 100_000]) expectSameEvaluation(withSucceededPods(scene, {}), second);
 });
 
-test("summaries give the same evaluation in random scenes", () => {
+test("summaries give the same evaluation in random scenes", async () => {
   const times = fc.record({ created: fc.nat(9_000), wait: fc.nat(120), end: fc.nat(90_000) });
   const property = fc.property(randomScene, times, fc.nat(200_000), (scene, some, second) =>
     expectSameEvaluation(withSucceededPods(scene, some), second),
   );
-  fc.assert(property, { seed: 1, numRuns: trials({ quick: 200, full: 5_000 }) });
+  await fc.assert(property, { seed: 1, numRuns: trials({ quick: 200, full: 5_000 }) });
 });
 
 function runOf(name: string, created: number, status: Job["status"]): Job {

@@ -162,8 +162,8 @@ function written(sample: { name: string; labels: Record<string, string>; value: 
 }
 
 describe("for random input, the parser", () => {
-  it("returns the samples that were written, whatever their labels", () => {
-    fc.assert(
+  it("returns the samples that were written, whatever their labels", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(series, { selector: ({ name: metric, labels }) => metric + JSON.stringify(labels) }),
         (samples) => {
@@ -182,14 +182,14 @@ describe("for random input, the parser", () => {
     );
   });
 
-  it("returns samples within its limits or throws a ScrapeError", () => {
+  it("returns samples within its limits or throws a ScrapeError", async () => {
     const limits = { maxBytes: 2_000, maxLineBytes: 100, maxSamples: 10 };
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 300 }),
       fc.string({ unit: "binary", maxLength: 300 }).map((text) => Buffer.from(text)),
       fc.stringMatching(/^[a{}="\\, #\n1e.]{0,300}$/).map((text) => Buffer.from(text)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bytes, { maxLength: 10 }), (chunks) => {
         const parser = new ExpositionParser(all, limits);
         try {

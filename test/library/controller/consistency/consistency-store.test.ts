@@ -239,8 +239,8 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constant("delete" as const), owner, ago: fc.nat(1) }) },
 );
 
-test("behaves like a naive model", () => {
-  fc.assert(
+test("behaves like a naive model", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const at: Record<string, number> = { [JOBS]: 95, [PODS]: 95 };
       const stores = new Map(

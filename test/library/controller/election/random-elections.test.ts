@@ -155,14 +155,14 @@ async function play({ steps, seed }: { steps: Step[]; seed: number }): Promise<v
 }
 
 test("faults, pauses and clock changes never lead to two leaders, and there is one in the end", async () => {
-  await fc.assert(fc.asyncProperty(histories("pause", "pause", "clock forward", "clock back"), play), {
+  await fc.assert(fc.property(histories("pause", "pause", "clock forward", "clock back"), play), {
     numRuns: trials({ quick: 5, full: 200 }),
   });
 });
 
 /** Without "clock back": if the wall clock is set back during a suspend, both clocks of a holder are wrong. */
 test("faults and suspended machines never lead to two leaders, and there is one in the end", async () => {
-  await fc.assert(fc.asyncProperty(histories("suspend", "suspend", "clock forward"), play), {
+  await fc.assert(fc.property(histories("suspend", "suspend", "clock forward"), play), {
     numRuns: trials({ quick: 5, full: 200 }),
   });
 });

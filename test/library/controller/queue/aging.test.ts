@@ -7,8 +7,8 @@ const AGING_MS = 10_000;
 const SHARE = 10;
 const trigger = { type: "update", at: 0 } as const;
 
-test("no key waits forever: once aged, it leaves within ten steps for itself and for each older key", () => {
-  fc.assert(
+test("no key waits forever: once aged, it leaves within ten steps for itself and for each older key", async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         fc.record({

@@ -177,8 +177,8 @@ class Comparison {
   }
 }
 
-test("behaves like a naive model, and every delayed add ends exactly once", () => {
-  fc.assert(
+test("behaves like a naive model, and every delayed add ends exactly once", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const comparison = new Comparison();
       for (const step of steps) comparison.play(step);

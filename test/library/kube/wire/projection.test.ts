@@ -69,7 +69,7 @@ describe.each(types)("$name", ({ resource }) => {
 
   it("is projected to its shape, from JSON and protobuf", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(objectsOf(resource), { minLength: 1, maxLength: 5 }), async (objects) => {
+      fc.property(fc.array(objectsOf(resource), { minLength: 1, maxLength: 5 }), async (objects) => {
         const expected = objects.map((object) => projectionOf(kept, object));
         expect(await listed(resource, jsonList(...objects))).toEqual(expected);
         expect(await listed(resource, protobufList(...objects.map((object) => encode(kept, object))))).toEqual(
@@ -83,7 +83,7 @@ describe.each(types)("$name", ({ resource }) => {
   it("is decoded alike whatever came before, also if only one bit differs", async () => {
     const flips = fc.array(fc.tuple(fc.nat(), fc.nat(6)), { minLength: 20, maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(objectsOf(resource), flips, async (object, bits) => {
+      fc.property(objectsOf(resource), flips, async (object, bits) => {
         const original = encode(kept, object);
         const items = bits.flatMap(([place, bit]) => {
           const changed = original.map((byte, at) => (at === place % original.length ? byte ^ (1 << bit) : byte));
@@ -97,9 +97,9 @@ describe.each(types)("$name", ({ resource }) => {
   });
 
   it("accepts protobuf fields in any order, and unknown ones", async () => {
-    const shuffled = fc.tuple(objectsOf(resource), fc.infiniteStream(fc.nat()));
+    const shuffled = fc.tuple(objectsOf(resource), fc.iterator(fc.nat(), { minLength: Infinity }));
     await fc.assert(
-      fc.asyncProperty(shuffled, async ([object, numbers]) => {
+      fc.property(shuffled, async ([object, numbers]) => {
         const item = encode(kept, object, shuffling(numbers));
         // Shuffling also changes the order of maps and lists.
         const [read] = await listed(resource, protobufList(item));
