@@ -204,7 +204,7 @@ spec:
       serviceAccountName: stalewatch
       containers:
         - name: stalewatch
-          image: "stalewatch:0.8.0"
+          image: "stalewatch:0.9.0"
           args:
             - run
             - --state-dir=/var/lib/stalewatch
