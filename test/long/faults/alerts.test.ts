@@ -62,6 +62,13 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
     await monitored[Symbol.asyncDispose]();
   });
 
+  async function noteQueriesWithData(): Promise<void> {
+    for (const query of withoutData) {
+      const results = await resultsOf(monitoring.prometheus, query);
+      if (results.length > 0) withoutData.delete(query);
+    }
+  }
+
   test.each(rounds.map((faults) => [faults.map(({ name }) => name).join(" and "), faults] as const))(
     "%s: one notification each, none for a restart of the sidecar, and one at the end",
     async (title, faults) => {
@@ -86,7 +93,7 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       await eventually("the dashboards show it", isShown, { timeoutMs: 60_000, everyMs: 1_000 }).catch(
         (error: unknown) => expect.soft(error, rows).toBeUndefined(),
       );
-      for (const query of withoutData) if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
+      await noteQueriesWithData();
       expect.soft(received().map(headOf).toSorted()).toEqual(heads("firing"));
       await forEach(faults, async (fault) => await fault.fix(monitored));
       console.log([title, ...received().map((sent) => `${headOf(sent)}\n${textOf(sent)}`), rows].join("\n\n"));
@@ -118,6 +125,16 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
   });
 
   testDashboards(reader);
+
+  test("one failed run of a frequent CronJob is counted, and sends nothing", async () => {
+    monitored.failsNextHeartbeat = true;
+    const failedRuns = 'stalewatch_workload_recent_runs{owner_name="heartbeat", result="failed"} == 1';
+    const isCounted = async (): Promise<boolean> => (await monitoring.prometheus.query(failedRuns)).length === 1;
+    await eventually("the failure is counted", isCounted, WAIT);
+    await pause(QUIET_MS);
+    await noteQueriesWithData();
+    expect(monitoring.notifications.map(textOf)).toEqual([]);
+  });
 
   test("every query of every panel has returned data", () => {
     expect([...withoutData]).toEqual([]);

@@ -45,6 +45,8 @@ export class MonitoredCluster implements AsyncDisposable {
   proxy!: DelayingProxy;
   controllerManager!: ControllerManager;
   sidecar!: Sidecar;
+  /** Makes the next run of the CronJob that runs every minute fail, and only that one. */
+  failsNextHeartbeat: boolean = false;
   readonly #stack: AsyncDisposableStack = new AsyncDisposableStack();
   #orders: AsyncDisposableStack = new AsyncDisposableStack();
   #ports = { sidecar: 0, orders: 0, controllerManager: 0 };
@@ -57,7 +59,7 @@ export class MonitoredCluster implements AsyncDisposable {
     await this.startControllerManager();
     for (const namespace of NAMESPACES) {
       await cluster.raw.post("/api/v1/namespaces", { metadata: { name: namespace } });
-      this.#stack.use(new Kubelet(cluster, { namespace, plan: planOf }));
+      this.#stack.use(new Kubelet(cluster, { namespace, plan: (pod) => this.#planOf(pod) }));
     }
     await forEach(jobNames(100), (name) =>
       cluster.raw.post("/api/v1/namespaces/steady/configmaps", { metadata: { name } }),
@@ -179,6 +181,12 @@ export class MonitoredCluster implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#stack.disposeAsync();
+  }
+
+  #planOf(pod: Json): readonly PodStep[] {
+    if (!this.failsNextHeartbeat || !pod["metadata"].name.startsWith("heartbeat")) return planOf(pod);
+    this.failsNextHeartbeat = false;
+    return ["running", "failed"];
   }
 
   /** A cache can only be stale if something changes. */
