@@ -38,6 +38,8 @@ export const LONGEST_LAG_SECONDS = 92;
 const SKIPS_OF_MACHINES = [10.2, 192] as const;
 
 const ONE_PER_SECOND = [51, 63] as const;
+/** For the totals of all programs. The suite also compares them with the sum of the programs' own lines. */
+const AT_LEAST_THE_BEATS = [ONE_PER_SECOND[0], Infinity] as const;
 const LATE_INVOICES = "each run of invoice starts 25 s late";
 const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
 const QUEUED = "of twelve beats, one runs and five wait for their requeue";
@@ -103,14 +105,14 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "With a problem": [value("frozen", undefined, [2, 10], "two caches are frozen")],
     stale_sync_skips_total: [value("late", undefined, [SKIPS_OF_MACHINES[0], 600], "Machines wait for their Jobs")],
     store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
-    requeues_total: [value("quiet", undefined, [ONE_PER_SECOND[0], 120], BEATS)],
+    requeues_total: [value("quiet", undefined, AT_LEAST_THE_BEATS, BEATS)],
     "Programs, worst first": [
       value("frozen", /^reports Cache \w+ jobs cache: .*Lag$/, [120, 230], FREEZE),
       value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
     Errors: [value("quiet", /: error$/, [0, 0], "no reconcile fails")],
-    "Reconciles by result": [value("quiet", /^requeue_after$/, [ONE_PER_SECOND[0], 120], BEATS)],
+    "Reconciles by result": [value("quiet", /^requeue_after$/, AT_LEAST_THE_BEATS, BEATS)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
       value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),

@@ -8,6 +8,9 @@ const NOTICE_MS = 120_000;
 /** The time that they have to notice its end. */
 const RECOVERY_MS = 90_000;
 
+/** StalewatchStaleReads averages over four minutes. The rest is for a scrape and an evaluation. */
+const READ_WAIT_RANGE_MS = 270_000;
+
 const GRACE_MS: Readonly<Record<Phase, number>> = {
   healthy: 0,
   late: NOTICE_MS,
@@ -47,7 +50,15 @@ export function samplesOf(observed: Observations, { program, phases }: Row): rea
 export function alarmsOf(observed: Observations, row: Row, place: Place): readonly Sample[] {
   const { program, isStale } = row;
   const resource = isStale ? program.resource : String.raw`\w+`;
-  return samplesOf(observed, row).filter((sample) => saysStale(sample, place, program, resource));
+  return samplesOf(observed, row).filter((sample) =>
+    saysStale(withoutPastReadWaits(sample, observed.phases.recovered.from), place, program, resource),
+  );
+}
+
+/** Leaves out the alert about reads while its average still includes the waits from before the recovery. */
+function withoutPastReadWaits(sample: Sample, recoveredAt: number): Sample {
+  if (sample.at < recoveredAt || sample.at > recoveredAt + READ_WAIT_RANGE_MS) return sample;
+  return { ...sample, alerts: sample.alerts.filter(({ labels }) => labels["alertname"] !== "StalewatchStaleReads") };
 }
 
 /** Each cell has the number of samples that say stale. */

@@ -66,7 +66,7 @@ function generationOf({ metadata }: Json): number {
 /** The name of a Job decides what its pods do. */
 function planOf({ metadata: { name } }: Json): readonly PodStep[] {
   if (name.startsWith("backup")) return [{ waiting: "ImagePullBackOff" }];
-  if (name.startsWith("migrate") || /^poll-.*0$/.test(name)) return ["running", "failed"];
+  if (name.startsWith("migrate") || /^poll-\d+0-/.test(name)) return ["running", "failed"];
   return ["running", { seconds: name.startsWith("invoice") ? 12 : 2 }, "succeeded"];
 }
 

@@ -39,7 +39,12 @@ export function queriesOf(title: RegExp, alone = false): readonly string[] {
 }
 
 /** The panels that are empty, and say so, while nothing fails. */
-const EMPTY_IF_HEALTHY = new Set(["Failed requests", "Errors and retries", "All stale caches"]);
+const EMPTY_IF_HEALTHY = new Set([
+  "Failed requests",
+  "Errors and retries",
+  "All stale caches",
+  "Failed runs of frequent work",
+]);
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
