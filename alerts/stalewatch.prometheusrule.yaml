@@ -1006,7 +1006,7 @@ spec:
               or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
                 unless on (cluster, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles[5m])
             )
-            and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count[6m])
+            and ignoring (controller) rate(workqueue_adds_total[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count[6m])
         # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
         # stopped controller doesn't count, or that alert would follow its repair.
         - record: controller:stalewatch_internal_deep_queue:sum
@@ -1014,14 +1014,15 @@ spec:
             sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
             unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
         # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
-        # been above the threshold for more than half of the last 2 hours. The second condition catches a long sync
-        # period, which only refills the queue in bursts.
+        # been above the threshold for more than half of the last 2 hours. A queue that already holds most objects
+        # ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes.
+        # The second condition catches a long sync period, which only refills the queue in bursts.
         - alert: StalewatchQueueNotDraining
           expr: |-
             (
               max by (cluster, namespace, job, program, program_id, controller) (
                 queue:stalewatch_internal_depth:sum > 20 / 10
-                  and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
+                  and on (cluster, namespace, job, instance, name) last_over_time(queue:stalewatch_internal_overloaded:max[2m])
                 or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])
                   and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
               )

@@ -86,7 +86,7 @@ const queueNotDraining: AlertRule = {
   or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
     unless on (${INSTANCE}) ${last(WORKERS)}
 )
-and on (${QUEUE}) rate(workqueue_adds_total[6m]) > 0.8 * rate(${WORK}_count[6m])`,
+and ignoring (controller) rate(workqueue_adds_total[6m]) > 0.8 * rate(${WORK}_count[6m])`,
     [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
 # stopped controller doesn't count, or that alert would follow its repair.
 sum by (${CONTROLLER}) (${DEPTH}) > $threshold
@@ -94,15 +94,16 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   },
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10
-    and on (${QUEUE}) ${OVERLOADED}
+    and on (${QUEUE}) last_over_time(${OVERLOADED}[2m])
   or last_over_time(${DEEP}[4m])
     and count_over_time(${DEEP}[2h:1m]) > 60
 )`,
   threshold: { value: 20, unit: "count" },
+  // A single bulk change counts for less than 6 minutes and the 2 that bridge a gap.
   for: "8m",
   heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
   when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
-  why: "The second condition catches a long sync period, which only refills the queue in bursts.",
+  why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
   description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
   next: "Run stalewatch tune, or open the Sync period dashboard.",

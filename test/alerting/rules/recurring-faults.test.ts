@@ -43,6 +43,26 @@ it.skipIf(promtoolMissing)("alerts about a queue that is deep most of the time",
   expect(alertsOf("controllers", input, 130)).toEqual([["StalewatchQueueNotDraining", "mostly"]]);
 });
 
+/** The only worker is always busy with a deep queue. Objects are added in three minutes out of four, until the given minute. */
+function saturatedQueue(job: string, addsUntil: number): Series[] {
+  const labels = { job, instance: job, controller: "runner" };
+  const queue = { ...labels, name: "runner" };
+  const adds = series("workqueue_adds_total", queue, 28, 0);
+  return [
+    { ...adds, from: 1, until: addsUntil, isBreak: (minute) => minute % 4 === 0 },
+    series("workqueue_depth", queue, 100, 100),
+    series("workqueue_work_duration_seconds_count", queue, 24, 24),
+    series("workqueue_work_duration_seconds_sum", queue, 60, 60),
+    series("controller_runtime_max_concurrent_reconciles", labels, 1, 1),
+    series(RECONCILES, { ...labels, result: "success" }, 24, 24),
+  ];
+}
+
+it.skipIf(promtoolMissing)("alerts about an overload whose objects arrive in waves", { timeout: 60_000 }, () => {
+  const input = [...saturatedQueue("waves", 60), ...saturatedQueue("once", 6)];
+  expect(alertsOf("controllers", input, 20)).toEqual([["StalewatchQueueNotDraining", "waves"]]);
+});
+
 /** Watches fail until the given minute, and the cache is stalled for one minute in twenty. */
 function failingWatch(job: string, until: number): Series[] {
   const labels = { job, instance: job, name: job, resource: "pods" };

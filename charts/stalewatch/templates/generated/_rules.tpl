@@ -713,7 +713,7 @@ generated: {
         },
         {
           "record": "queue:stalewatch_internal_overloaded:max",
-          "expr": "(\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)\nand on ({{ $.clusterLabel }}, namespace, job, instance, name) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m])",
+          "expr": "(\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)\nand ignoring (controller) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m])",
         },
         {
           "record": "controller:stalewatch_internal_deep_queue:sum",
@@ -721,7 +721,7 @@ generated: {
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) last_over_time(queue:stalewatch_internal_overloaded:max[2m])\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "8m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -1355,8 +1355,9 @@ generated: {
   "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after","# the reconcile began."],
   "StalewatchQueueNotDraining": [
     "# Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has",
-    "# been above the threshold for more than half of the last 2 hours. The second condition catches a long sync",
-    "# period, which only refills the queue in bursts.",
+    "# been above the threshold for more than half of the last 2 hours. A queue that already holds most objects",
+    "# ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes.",
+    "# The second condition catches a long sync period, which only refills the queue in bursts.",
   ],
   "StalewatchReconcileErrors": [
     "# Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or",
