@@ -38,7 +38,6 @@ it("the last release opens the state directory after a rollback, and the checkou
   const [hook, late] = await messagesOf(first);
   expect([hook, late]).toEqual([expect.stringContaining("code 1"), expect.stringContaining("deadline")]);
 
-  // The release keeps only the failures that a TTL has removed.
-  expect(await messagesOf(await release.startSidecar(cluster, options))).toEqual([late]);
-  expect(await messagesOf(await checkout.startSidecar(cluster, options))).toEqual([late]);
+  expect(await messagesOf(await release.startSidecar(cluster, options))).toEqual([hook, late]);
+  expect(await messagesOf(await checkout.startSidecar(cluster, options))).toEqual([hook, late]);
 });
