@@ -36,9 +36,9 @@ function replaced(name: string, script: string): Fault {
   };
 }
 
-/** Plays an owner that creates one Job after the other. Only the last one runs `script`. */
+/** Plays an owner that creates one Job after the other for the same work. Only the last one runs `script`. */
 function afterTwoFailures(name: string, script: string): Fault {
-  const metadata: Record<string, unknown> = {};
+  const metadata: Record<string, unknown> = { annotations: { "stalewatch.dev/workload": "nightly" } };
   return {
     name,
     script,
@@ -110,7 +110,9 @@ export const withHistory: readonly Fault[] = [
   { name: "ok-leader-placed", spec: THREE_INDEXES, healthyWith: /("phase":"Succeeded".*){3}/ },
   {
     ...replaced("replaced-after-failures", FATAL),
-    report: /^job-recreated: 5 earlier Jobs with this name failed .* BackoffLimitExceeded Next: The earlier logs/,
+    // A source that has watched the Jobs fail reports that, until `job-recreated` passes its threshold. The others only have the Events.
+    report:
+      /^job-recreated: 5 earlier Jobs with this name failed .* BackoffLimitExceeded Next: The earlier logs|^job-failed: No success in 5 runs: .*code 1/,
     shows: /step 1/,
   },
   { ...replaced("ok-replaced-after-successes", "true"), healthyWith: /"phase":"Running"/ },
