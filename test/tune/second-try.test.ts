@@ -29,6 +29,22 @@ function rankingOf(advice: Recommendation): string {
   return renderRanking({ controllers: [{ ...advice, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
 }
 
+describe("a plain controller whose requeue interval was inferred before the overload", () => {
+  const plain = { intervals: { Poll: 300 }, hasPackage: false };
+  const healthy: Life = [2, 19, { ...plain, objects: objectsOf(120, 0.3, "Poll") }];
+
+  it.each([
+    ["also gets a change per second", 1, 6, 12],
+    ["gets no changes", 0, 3, 4],
+  ])("and that %s needs only one change", async (_name, changesPerSecond, fewest, most) => {
+    const overloaded = { ...plain, objects: objectsOf(120, 5.1, "Poll"), changesPerSecond };
+    const { workers, inputs } = await after(healthy, [2, 50, overloaded]);
+    expect(inputs.requeueAfterSeconds?.value).toBeCloseTo(300, -2);
+    expect(workers).toBeGreaterThanOrEqual(fewest);
+    expect(workers).toBeLessThanOrEqual(most);
+  });
+});
+
 describe("after a change of the workers", () => {
   it.each([2, 4])("evaluates only the %i minutes since, and says when to ask again", async (minutes) => {
     const advice = await after([1, 30], [9, minutes]);

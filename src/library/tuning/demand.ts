@@ -232,7 +232,7 @@ export function estimateNeed(situation: Situation): Need | undefined {
   const measured: readonly Need[] = [
     { basis: "counted", busyWorkers: counted },
     measurement.pressure?.isOverloaded
-      ? { basis: "hidden", busyWorkers: counted >= workers ? 0 : hiddenDemand(situation, measurement.pressure) }
+      ? { basis: "hidden", busyWorkers: unexplainedDemand(situation, measurement.pressure, counted) }
       : { basis: "measured", busyWorkers: counted > 0 || period ? 0 : steadyDemand(situation) },
   ];
   const needs = measured.filter(({ busyWorkers }) => busyWorkers > toleratedLoad * workers);
@@ -254,6 +254,26 @@ function countedDemand(situation: Situation): number {
   return sumOf(known, workersFor) > busyWorkersOf(demand) / 3 ? busyWorkersOf(demand) : 0;
 }
 
+/** The estimate from a full queue is rough, so it must be this many times the counted demand to overrule it. */
+const CLEARLY_MORE = 2;
+
+/**
+ * Returns the demand behind a full queue, or 0 if the known intervals explain it. Plain metrics can't tell changes from
+ * requeues, so an interval may only seem to: if 120 objects requeue after five minutes, but most of them are always in
+ * the queue, something brings them back much sooner.
+ */
+function unexplainedDemand(situation: Situation, pressure: Pressure, counted: number): number {
+  const { ledger, period, values, largest, workers } = situation;
+  const hidden = hiddenDemand(situation, pressure);
+  const polls = values.requeueAfterSeconds !== undefined;
+  const isModeled = isOf(largest, "resyncs") || polls || values.workersLimitRate;
+  const isExplained = counted >= workers || (period && isModeled && (!period.range || isTooShort(period)));
+  if (!isExplained) return hidden;
+  if (ledger.isCounted || !polls || values.objects === undefined) return 0;
+  const modeled = period ? demandAt(period.values, period.today ?? period.seconds).busyWorkers : 0;
+  return hidden > CLEARLY_MORE * Math.max(counted, modeled) ? hidden : 0;
+}
+
 /** Without the number of objects, the work that arrives is taken to be this multiple of the adds. */
 const UNSEEN_DEMAND = 3;
 /** The estimate for a full queue never exceeds this multiple of today's workers. */
@@ -263,10 +283,8 @@ const MAX_DEMAND = 10;
  * Estimates the demand behind a full queue. The add rate understates it, because only an object that isn't already
  * queued can be added.
  */
-function hiddenDemand({ period, values, largest, workers }: Situation, pressure: Pressure): number {
+function hiddenDemand({ values, workers }: Situation, pressure: Pressure): number {
   const { depth, addsPerSecond, reconcilesPerSecond, firstList = 0 } = pressure;
-  const isModeled = isOf(largest, "resyncs") || values.requeueAfterSeconds !== undefined || values.workersLimitRate;
-  if (period && isModeled && (!period.range || isTooShort(period))) return 0;
   // Workers that hang, or that something else holds back, are not too few.
   if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return 0;
   const { objects = firstList } = values;
