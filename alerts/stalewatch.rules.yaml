@@ -897,8 +897,9 @@ groups:
           description: >-
             {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0
             }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
-            replicas.{{ end }} Changes to its objects have no effect until a replica recovers. Next: kubectl get pods {{
-            with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+            replicas. If they're crashing, kubectl logs --previous shows why.{{ end }} Changes to its objects have no
+            effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{
+            end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -1037,7 +1038,7 @@ groups:
             namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
             (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
             throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow
-            requests.{{ end }} Next: Run stalewatch tune, or open the Sync period dashboard.
+            requests.{{ end }} Next: Run stalewatch tune --prometheus PROMETHEUS_URL.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_done:increase15m

@@ -40,7 +40,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   ControllerStopped: ["Stopped", "No reconciles finish. Save its log, then restart the process."],
   WorkerHung: ["Reconcile stuck", "A reconcile hasn't returned. Save its log, then restart it."],
   ReconcileErrors: ["Failing", "Many reconciles return an error. Find the error in its log."],
-  QueueNotDraining: ["Queue backlog", "Objects keep waiting for a worker. Run: stalewatch tune"],
+  QueueNotDraining: ["Queue backlog", "Objects keep waiting. Run: stalewatch tune --prometheus URL"],
   TargetDown: ["Target down", "The sidecar can't scrape this target. To see why, run: stalewatch lag"],
   CollectorFailing: ["Old values", "Problems may be missing. Search the logs for Collector failed."],
 };

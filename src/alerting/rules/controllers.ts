@@ -106,7 +106,7 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
   description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
-  next: "Run stalewatch tune, or open the Sync period dashboard.",
+  next: "Run stalewatch tune --prometheus PROMETHEUS_URL.",
   dashboard: "sync-period",
 };
 

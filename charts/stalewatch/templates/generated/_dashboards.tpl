@@ -1668,7 +1668,7 @@ generated: {
                     {"type":"regex","options":{"pattern":"ControllerStopped[|](.*)[|].*","result":{"text":"$1No reconciles finish. Save its log, then restart the process."}}},
                     {"type":"regex","options":{"pattern":"WorkerHung[|](.*)[|].*","result":{"text":"$1A reconcile hasn't returned. Save its log, then restart it."}}},
                     {"type":"regex","options":{"pattern":"ReconcileErrors[|](.*)[|].*","result":{"text":"$1Many reconciles return an error. Find the error in its log."}}},
-                    {"type":"regex","options":{"pattern":"QueueNotDraining[|](.*)[|].*","result":{"text":"$1Objects keep waiting for a worker. Run: stalewatch tune"}}},
+                    {"type":"regex","options":{"pattern":"QueueNotDraining[|](.*)[|].*","result":{"text":"$1Objects keep waiting. Run: stalewatch tune --prometheus URL"}}},
                     {"type":"regex","options":{"pattern":"TargetDown[|](.*)[|].*","result":{"text":"$1The sidecar can't scrape this target. To see why, run: stalewatch lag"}}},
                     {"type":"regex","options":{"pattern":"CollectorFailing[|](.*)[|].*","result":{"text":"$1Problems may be missing. Search the logs for Collector failed."}}},
                     {"type":"regex","options":{"pattern":"gone[|](.*)[|].*","result":{"text":"$1Its metrics have stopped. Unless you removed it, check its pods."}}},
