@@ -13,7 +13,6 @@ import {
   packedProduct,
   requireTool,
 } from "../../real/harness/index.ts";
-import { jobNames } from "../../real/jobs.ts";
 import {
   announcementAfter,
   clipboardOf,
@@ -105,7 +104,8 @@ function alertLink(statusUrl: string, alert: string, labels: Readonly<Record<str
   const rule = ruleFile({ statusUrl })
     .groups.flatMap(({ rules }) => rules)
     .find((other) => other.alert === alert);
-  const template = rule?.annotations?.["status_url"] ?? "";
+  // None of these alerts has a `work_name`, which is the only optional part.
+  const template = (rule?.annotations?.["status_url"] ?? "").replaceAll(/\{\{ with .*?\{\{ end \}\}/g, "");
   return template.replaceAll(/\{\{ \$labels\.(\w+) \| urlquery \}\}/g, (_, name: string) =>
     (labels[name] ?? "").replaceAll(" ", "+"),
   );
@@ -198,7 +198,9 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     });
 
     test("with 500 findings", async () => {
-      const url = await watched("many", jobNames(500));
+      // Shards are separate workloads, whereas Jobs that differ only in a long number would share a row.
+      const shards = Array.from({ length: 500 }, (_, index) => `export-shard-${index}`);
+      const url = await watched("many", shards);
       const page = await open(url);
       await shows(page, "#count-stuck", "500 warnings");
       await expectUsable(page, "is stuck");
