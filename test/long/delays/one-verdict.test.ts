@@ -161,8 +161,9 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     ["requeues_total", /^/, "Requeues by interval"],
     ["Reconciles by result", /^requeue_after$/, "Results by controller"],
   ])("the panel %s shows the sum of the programs", (title, line, details) => {
+    const { quiet } = observed.screens;
     const sumOf = (panel: string, of: RegExp): number =>
-      numbersOf(observed.screens.quiet, "Controllers", panel)
+      numbersOf(quiet, "Controllers", panel)
         .filter(([name]) => of.test(name))
         .reduce((sum, [, value]) => sum + Number(value), 0);
     expect(sumOf(title, line)).toBeCloseTo(sumOf(details, /interval|requeue_after$/), 0);
