@@ -987,19 +987,19 @@ groups:
             One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
             controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart
             the process.
-      # The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a
-      # resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its
-      # number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
+      # How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers
+      # are over 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export
+      # its number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
       # doesn't drop after a lost scrape.
-      - record: queue:stalewatch_internal_overloaded:max
+      - record: queue:stalewatch_internal_refill:ratio6m
         expr: |-
-          (
+          rate(workqueue_adds_total[6m]) / rate(workqueue_work_duration_seconds_count[6m]) > 0.6
+          and ignoring (controller) (
             label_replace(deriv(workqueue_work_duration_seconds_sum[6m]), "controller", "$1", "name", "(.+)")
               / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles[5m]) > 0.8
             or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
               unless on (cluster, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles[5m])
           )
-          and ignoring (controller) rate(workqueue_adds_total[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count[6m])
       # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
       # stopped controller doesn't count, or that alert would follow its repair.
       - record: controller:stalewatch_internal_deep_queue:sum
@@ -1008,14 +1008,14 @@ groups:
           unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
       # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
       # been above the threshold for more than half of the last 2 hours. A queue that already holds most objects
-      # ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes.
-      # The second condition catches a long sync period, which only refills the queue in bursts.
+      # ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to
+      # 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.
       - alert: StalewatchQueueNotDraining
         expr: |-
           (
             max by (cluster, namespace, job, program, program_id, controller) (
               queue:stalewatch_internal_depth:sum > 20 / 10
-                and on (cluster, namespace, job, instance, name) last_over_time(queue:stalewatch_internal_overloaded:max[2m])
+                and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_refill:ratio6m and max_over_time(queue:stalewatch_internal_refill:ratio6m[2m]) > 0.8)
               or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])
                 and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
             )
@@ -1045,8 +1045,7 @@ groups:
         expr: |-
           max by (cluster, namespace, job, instance, controller, result) (
             increase(stalewatch_reconciles_total[15m])
-            or increase(controller_runtime_reconcile_total[15m])
-              unless ignoring (result) increase(stalewatch_reconciles_total[15m])
+            or ignoring (result) increase(controller_runtime_reconcile_total[15m])
           )
             * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
       # 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have

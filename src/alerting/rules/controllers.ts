@@ -21,7 +21,7 @@ const NAME = `Controller {{ if ne (or $labels.program "") (or $labels.controller
 const FINISHED = "queue:workqueue_finished:total";
 const DEPTH = "queue:stalewatch_internal_depth:sum";
 const IDLE = "controller:stalewatch_internal_idle:max";
-const OVERLOADED = "queue:stalewatch_internal_overloaded:max";
+const REFILL = "queue:stalewatch_internal_refill:ratio6m";
 const DEEP = "controller:stalewatch_internal_deep_queue:sum";
 const RESULTS = "result:stalewatch_internal_done:increase15m";
 const FAILING = "controller:stalewatch_internal_failing:bool";
@@ -77,16 +77,16 @@ const queueNotDraining: AlertRule = {
   name: "StalewatchQueueNotDraining",
   severity: "warning",
   records: {
-    [OVERLOADED]: `# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a resync
-# or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its number of workers, so there
-# objects must wait for over 30 s on average instead. Unlike rate(), deriv() doesn't drop after a lost scrape.
-(
+    [REFILL]: `# How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers are over
+# 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export its number of workers, so
+# there objects must wait for over 30 s on average instead. Unlike rate(), deriv() doesn't drop after a lost scrape.
+rate(workqueue_adds_total[6m]) / rate(${WORK}_count[6m]) > 0.6
+and ignoring (controller) (
   ${queueAsController(`deriv(${WORK}_sum[6m])`)}
     / ignoring (name) group_left () ${last(WORKERS)} > 0.8
   or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
     unless on (${INSTANCE}) ${last(WORKERS)}
-)
-and ignoring (controller) rate(workqueue_adds_total[6m]) > 0.8 * rate(${WORK}_count[6m])`,
+)`,
     [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
 # stopped controller doesn't count, or that alert would follow its repair.
 sum by (${CONTROLLER}) (${DEPTH}) > $threshold
@@ -94,16 +94,15 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   },
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10
-    and on (${QUEUE}) last_over_time(${OVERLOADED}[2m])
+    and on (${QUEUE}) (${REFILL} and max_over_time(${REFILL}[2m]) > 0.8)
   or last_over_time(${DEEP}[4m])
     and count_over_time(${DEEP}[2h:1m]) > 60
 )`,
   threshold: { value: 20, unit: "count" },
-  // A single bulk change counts for less than 6 minutes and the 2 that bridge a gap.
   for: "8m",
   heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
   when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
-  why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
+  why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
   description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
   next: "Run stalewatch tune --prometheus PROMETHEUS_URL.",
@@ -130,8 +129,7 @@ const reconcileErrors: AlertRule = {
 # terminal errors apart.
 ${withProgram(`max by (${IN_PROCESS}, result) (
   increase(stalewatch_reconciles_total[15m])
-  or increase(${RECONCILES}[15m])
-    unless ignoring (result) increase(stalewatch_reconciles_total[15m])
+  or ignoring (result) increase(${RECONCILES}[15m])
 )`)} > 0`,
     [FAILING]: `# 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have stopped.
 increase(${ERRORS}[3m]) > bool (increase(${ERRORS}[15m]) > 0) / 20`,

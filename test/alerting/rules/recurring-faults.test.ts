@@ -63,6 +63,12 @@ it.skipIf(promtoolMissing)("alerts about an overload whose objects arrive in wav
   expect(alertsOf("controllers", input, 20)).toEqual([["StalewatchQueueNotDraining", "waves"]]);
 });
 
+it.skipIf(promtoolMissing)("doesn't add up two bulk changes to an overload", { timeout: 60_000 }, () => {
+  const [adds, ...others] = saturatedQueue("twice", 10) as [Series, ...Series[]];
+  const twice = { ...adds, value: 200, isBreak: (minute: number) => minute !== 1 && minute !== 8 };
+  expect(alertsOf("controllers", [twice, ...others], 16)).toEqual([]);
+});
+
 /** Watches fail until the given minute, and the cache is stalled for one minute in twenty. */
 function failingWatch(job: string, until: number): Series[] {
   const labels = { job, instance: job, name: job, resource: "pods" };

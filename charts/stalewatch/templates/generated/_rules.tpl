@@ -712,8 +712,8 @@ generated: {
           },
         },
         {
-          "record": "queue:stalewatch_internal_overloaded:max",
-          "expr": "(\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)\nand ignoring (controller) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m])",
+          "record": "queue:stalewatch_internal_refill:ratio6m",
+          "expr": "rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 0.6\nand ignoring (controller) (\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)",
         },
         {
           "record": "controller:stalewatch_internal_deep_queue:sum",
@@ -721,7 +721,7 @@ generated: {
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) last_over_time(queue:stalewatch_internal_overloaded:max[2m])\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) (queue:stalewatch_internal_refill:ratio6m and max_over_time(queue:stalewatch_internal_refill:ratio6m[2m]) > 0.8)\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "8m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -744,7 +744,7 @@ generated: {
         },
         {
           "record": "result:stalewatch_internal_done:increase15m",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n    unless ignoring (result) increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or ignoring (result) increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0",
         },
         {
           "record": "controller:stalewatch_internal_failing:bool",
@@ -1356,8 +1356,8 @@ generated: {
   "StalewatchQueueNotDraining": [
     "# Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has",
     "# been above the threshold for more than half of the last 2 hours. A queue that already holds most objects",
-    "# ignores their changes, so arrivals come in waves, and the first condition bridges gaps of up to 2 minutes.",
-    "# The second condition catches a long sync period, which only refills the queue in bursts.",
+    "# ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to",
+    "# 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   ],
   "StalewatchReconcileErrors": [
     "# Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or",
@@ -1531,10 +1531,10 @@ generated: {
   "target:stalewatch_high_lag_seconds:max": ["# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause."],
   "cache:stalewatch_stalled:group": ["# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be","# fresh."],
   "controller:stalewatch_internal_idle:max": ["# The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts","# once it has finished something, because some never get a worker."],
-  "queue:stalewatch_internal_overloaded:max": [
-    "# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a",
-    "# resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its",
-    "# number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()",
+  "queue:stalewatch_internal_refill:ratio6m": [
+    "# How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers",
+    "# are over 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export",
+    "# its number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()",
     "# doesn't drop after a lost scrape.",
   ],
   "controller:stalewatch_internal_deep_queue:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a","# stopped controller doesn't count, or that alert would follow its repair."],
