@@ -991,7 +991,7 @@ groups:
       # are over 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export
       # its number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
       # doesn't drop after a lost scrape.
-      - record: queue:stalewatch_internal_refill:ratio6m
+      - record: queue:stalewatch_internal_fill:ratio
         expr: |-
           rate(workqueue_adds_total[6m]) / rate(workqueue_work_duration_seconds_count[6m]) > 0.6
           and ignoring (controller) (
@@ -1002,7 +1002,7 @@ groups:
           )
       # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
       # stopped controller doesn't count, or that alert would follow its repair.
-      - record: controller:stalewatch_internal_deep_queue:sum
+      - record: controller:stalewatch_internal_deep:sum
         expr: |-
           sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
           unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
@@ -1015,9 +1015,9 @@ groups:
           (
             max by (cluster, namespace, job, program, program_id, controller) (
               queue:stalewatch_internal_depth:sum > 20 / 10
-                and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_refill:ratio6m and max_over_time(queue:stalewatch_internal_refill:ratio6m[2m]) > 0.8)
-              or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])
-                and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
+                and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)
+              or last_over_time(controller:stalewatch_internal_deep:sum[4m])
+                and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60
             )
           )
           unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
@@ -1041,11 +1041,12 @@ groups:
             requests.{{ end }} Next: Run stalewatch tune --prometheus PROMETHEUS_URL.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
-      - record: result:stalewatch_internal_done:increase15m
+      - record: result:stalewatch_internal_done:sum15m
         expr: |-
           max by (cluster, namespace, job, instance, controller, result) (
             increase(stalewatch_reconciles_total[15m])
-            or ignoring (result) increase(controller_runtime_reconcile_total[15m])
+            or increase(controller_runtime_reconcile_total[15m])
+              unless ignoring (result) increase(stalewatch_reconciles_total[15m])
           )
             * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
       # 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have
@@ -1061,22 +1062,22 @@ groups:
         expr: |-
           (
             (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
-              result:stalewatch_internal_done:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
+              result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
                 max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
-              or result:stalewatch_internal_done:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
+              or result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
                 max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
-              or result:stalewatch_internal_done:increase15m{result=~".*error"},
+              or result:stalewatch_internal_done:sum15m{result=~".*error"},
               0
             ) unless on (cluster, namespace, job, instance, controller) (
               controller:stalewatch_internal_failing:bool == 0
               and resets(controller:stalewatch_internal_failing:bool[75m]) == 1
               and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
             )) > 5)
-            / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:increase15m) > 0.1
+            / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:sum15m) > 0.1
             or group by (cluster, namespace, job, program, program_id, controller)
-              (max_over_time(result:stalewatch_internal_done:increase15m{result=~".*error"}[4m]))
+              (max_over_time(result:stalewatch_internal_done:sum15m{result=~".*error"}[4m]))
             unless on (cluster, job, program_id, controller)
-              result:stalewatch_internal_done:increase15m{result!~".*error"}
+              result:stalewatch_internal_done:sum15m{result!~".*error"}
           )
           unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
           unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])

@@ -21,9 +21,9 @@ const NAME = `Controller {{ if ne (or $labels.program "") (or $labels.controller
 const FINISHED = "queue:workqueue_finished:total";
 const DEPTH = "queue:stalewatch_internal_depth:sum";
 const IDLE = "controller:stalewatch_internal_idle:max";
-const REFILL = "queue:stalewatch_internal_refill:ratio6m";
-const DEEP = "controller:stalewatch_internal_deep_queue:sum";
-const RESULTS = "result:stalewatch_internal_done:increase15m";
+const FILL = "queue:stalewatch_internal_fill:ratio";
+const DEEP = "controller:stalewatch_internal_deep:sum";
+const RESULTS = "result:stalewatch_internal_done:sum15m";
 const FAILING = "controller:stalewatch_internal_failing:bool";
 
 const WORK = "workqueue_work_duration_seconds";
@@ -77,7 +77,7 @@ const queueNotDraining: AlertRule = {
   name: "StalewatchQueueNotDraining",
   severity: "warning",
   records: {
-    [REFILL]: `# How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers are over
+    [FILL]: `# How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers are over
 # 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export its number of workers, so
 # there objects must wait for over 30 s on average instead. Unlike rate(), deriv() doesn't drop after a lost scrape.
 rate(workqueue_adds_total[6m]) / rate(${WORK}_count[6m]) > 0.6
@@ -94,7 +94,7 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   },
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10
-    and on (${QUEUE}) (${REFILL} and max_over_time(${REFILL}[2m]) > 0.8)
+    and on (${QUEUE}) (${FILL} and max_over_time(${FILL}[2m]) > 0.8)
   or last_over_time(${DEEP}[4m])
     and count_over_time(${DEEP}[2h:1m]) > 60
 )`,
@@ -129,7 +129,8 @@ const reconcileErrors: AlertRule = {
 # terminal errors apart.
 ${withProgram(`max by (${IN_PROCESS}, result) (
   increase(stalewatch_reconciles_total[15m])
-  or ignoring (result) increase(${RECONCILES}[15m])
+  or increase(${RECONCILES}[15m])
+    unless ignoring (result) increase(stalewatch_reconciles_total[15m])
 )`)} > 0`,
     [FAILING]: `# 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have stopped.
 increase(${ERRORS}[3m]) > bool (increase(${ERRORS}[15m]) > 0) / 20`,

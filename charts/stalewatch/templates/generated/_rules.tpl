@@ -712,16 +712,16 @@ generated: {
           },
         },
         {
-          "record": "queue:stalewatch_internal_refill:ratio6m",
+          "record": "queue:stalewatch_internal_fill:ratio",
           "expr": "rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 0.6\nand ignoring (controller) (\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)",
         },
         {
-          "record": "controller:stalewatch_internal_deep_queue:sum",
+          "record": "controller:stalewatch_internal_deep:sum",
           "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20\nunless on ({{ $.clusterLabel }}, job, program_id, controller) controller:stalewatch_internal_idle:max",
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) (queue:stalewatch_internal_refill:ratio6m and max_over_time(queue:stalewatch_internal_refill:ratio6m[2m]) > 0.8)\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)\n    or last_over_time(controller:stalewatch_internal_deep:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "8m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -743,8 +743,8 @@ generated: {
           },
         },
         {
-          "record": "result:stalewatch_internal_done:increase15m",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or ignoring (result) increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0",
+          "record": "result:stalewatch_internal_done:sum15m",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n    unless ignoring (result) increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0",
         },
         {
           "record": "controller:stalewatch_internal_failing:bool",
@@ -752,7 +752,7 @@ generated: {
         },
         {
           "alert": "StalewatchReconcileErrors",
-          "expr": "(\n  (sum by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (clamp_min(\n    result:stalewatch_internal_done:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n      max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n    or result:stalewatch_internal_done:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance) group_left ()\n      max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m])))\n    or result:stalewatch_internal_done:increase15m{result=~\".*error\"},\n    0\n  ) unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n    controller:stalewatch_internal_failing:bool == 0\n    and resets(controller:stalewatch_internal_failing:bool[75m]) == 1\n    and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])\n  )) > 5)\n  / sum by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:increase15m) > 0.1\n  or group by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller)\n    (max_over_time(result:stalewatch_internal_done:increase15m{result=~\".*error\"}[4m]))\n  unless on ({{ $.clusterLabel }}, job, program_id, controller)\n    result:stalewatch_internal_done:increase15m{result!~\".*error\"}\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  (sum by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (clamp_min(\n    result:stalewatch_internal_done:sum15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n      max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n    or result:stalewatch_internal_done:sum15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance) group_left ()\n      max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m])))\n    or result:stalewatch_internal_done:sum15m{result=~\".*error\"},\n    0\n  ) unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n    controller:stalewatch_internal_failing:bool == 0\n    and resets(controller:stalewatch_internal_failing:bool[75m]) == 1\n    and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])\n  )) > 5)\n  / sum by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:sum15m) > 0.1\n  or group by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller)\n    (max_over_time(result:stalewatch_internal_done:sum15m{result=~\".*error\"}[4m]))\n  unless on ({{ $.clusterLabel }}, job, program_id, controller)\n    result:stalewatch_internal_done:sum15m{result!~\".*error\"}\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "22m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -1531,14 +1531,14 @@ generated: {
   "target:stalewatch_high_lag_seconds:max": ["# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause."],
   "cache:stalewatch_stalled:group": ["# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be","# fresh."],
   "controller:stalewatch_internal_idle:max": ["# The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts","# once it has finished something, because some never get a worker."],
-  "queue:stalewatch_internal_refill:ratio6m": [
+  "queue:stalewatch_internal_fill:ratio": [
     "# How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers",
     "# are over 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export",
     "# its number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()",
     "# doesn't drop after a lost scrape.",
   ],
-  "controller:stalewatch_internal_deep_queue:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a","# stopped controller doesn't count, or that alert would follow its repair."],
-  "result:stalewatch_internal_done:increase15m": ["# The reconciles of each process and controller, by result. A library's counter comes first, because it","# tells terminal errors apart."],
+  "controller:stalewatch_internal_deep:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a","# stopped controller doesn't count, or that alert would follow its repair."],
+  "result:stalewatch_internal_done:sum15m": ["# The reconciles of each process and controller, by result. A library's counter comes first, because it","# tells terminal errors apart."],
   "controller:stalewatch_internal_failing:bool": ["# 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have","# stopped."],
   "cache:stalewatch_internal_worst:rank": ["# The caches that the text of the next alert can name, with their latest reason. If these were labels of the","# alert, a new reason would page again."],
   "controller:stalewatch_internal_attempts:total": ["# The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't","# depend on the scrape interval."],
