@@ -145,16 +145,18 @@ function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): M
   return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
 }
 
-/** Tells the user when to ask again, if there are too few scrapes since the worker count changed. */
+/** Explains why there is no verdict yet, if there are too few scrapes since the worker count changed. */
 function recentWorkerChange(all: History["processes"]): readonly string[] {
   const processes = sinceWorkerChange(all);
   const { interval } = scrapeCount({ processes: all });
-  const scrapesLeft = presentSteps(interval) + 1 - scrapeCount({ processes }).scrapes;
+  const { scrapes } = scrapeCount({ processes });
+  const scrapesLeft = presentSteps(interval) + 1 - scrapes;
   if (processes.length === all.length || scrapesLeft <= 0) return [];
+  const changed = "The number of workers has changed, and only the load since then counts.";
+  // From the second scrape on, the verdict says when to ask again, and it also allows for the first list.
+  if (scrapes > 1) return [changed];
   const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
-  return [
-    `The number of workers has changed, and only the load since then counts. To see whether that is enough, ask again ${when}.`,
-  ];
+  return [`${changed} To see whether that is enough, ask again ${when}.`];
 }
 
 interface History {

@@ -45,12 +45,30 @@ describe("a plain controller whose requeue interval was inferred before the over
   });
 });
 
+describe("a plain controller that restarts with more objects than it can resync", () => {
+  const plain = { intervals: {}, period: 300, changesPerSecond: 0.02, hasPackage: false, hasPriorities: false };
+  const healthy: Life = [2, 60, { ...plain, objects: objectsOf(120, 1.5) }];
+  const grown = { ...plain, objects: objectsOf(900, 1.5) };
+
+  it("gets no workers for the wait while its bursts may still turn out to be resyncs", async () => {
+    const advice = await after(healthy, [2, 50, grown]);
+    expect(advice).toMatchObject({ state: "overloaded", workers: null });
+    expect(advice.missing).toEqual([expect.stringContaining("set --objects")]);
+  });
+
+  it("gets advice once it has run for an hour", async () => {
+    const advice = await after(healthy, [2, 70, grown]);
+    expect(advice).toMatchObject({ state: "overloaded", missing: [] });
+    expect(advice.limit).not.toBeNull();
+  });
+});
+
 describe("after a change of the workers", () => {
   it.each([2, 4])("evaluates only the %i minutes since, and says when to ask again", async (minutes) => {
     const advice = await after([1, 30], [9, minutes]);
     expect(advice).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
     expect(advice.load?.headroom).toBeCloseTo(0.28, 1);
-    expect(rankingOf(advice).includes("ask again in 90s")).toBe(minutes === 2);
+    expect(rankingOf(advice).match(/ask again in \w+/gi)).toEqual(minutes === 2 ? ["Ask again in 90s"] : null);
     expect(rankingOf(advice)).not.toContain("stuck worker");
   });
 

@@ -34,7 +34,7 @@ export function choosePlan(situation: Situation): Plan {
 /** Faults come first, because they distort every measurement of the load. */
 function chooseRemedy(situation: Situation): Plan {
   const { measurement, ledger } = situation;
-  const { load, cacheWaits, loopingObjects } = measurement;
+  const { load, pressure, cacheWaits, loopingObjects } = measurement;
   if (typeof load?.endedSecondsAgo === "number") return planCapacity(situation);
   const stale = cacheWaits && cacheObstacle(cacheWaits);
   if (stale) return blockedBy(stale);
@@ -46,7 +46,9 @@ function chooseRemedy(situation: Situation): Plan {
     (isStart ? planStart(situation) : (planRetreat(situation) ?? planSpinning(situation) ?? planLoad(situation)));
   if (plan.limit !== null) return plan;
   if (load?.hangingWorkers) return planHanging(situation, plan);
-  return (isStart ? undefined : planWait(situation)) ?? plan;
+  // If resyncs turn out to cause the overload, the remedy is a longer period, and not enough workers to drain each one.
+  const isUnexplained = pressure?.isOverloaded && pressure.awaitsResyncs;
+  return (isStart || isUnexplained ? undefined : planWait(situation)) ?? plan;
 }
 
 /**
