@@ -895,11 +895,11 @@ groups:
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
             }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0
-            }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
-            replicas. If they're crashing, kubectl logs --previous shows why.{{ end }} Changes to its objects have no
-            effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{
-            end }}
+            {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value
+            1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
+            replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have
+            no effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else
+            }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -1032,13 +1032,13 @@ groups:
             with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())" }} (as
             of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf `sum by
+            {{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if printf `sum by
             (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
             by (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
             namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
             (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
             throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow
-            requests.{{ end }} Next: Run stalewatch tune --prometheus PROMETHEUS_URL.
+            requests.{{ end }} Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_done:sum15m

@@ -81,7 +81,7 @@ group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
       why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
       summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
       description:
-        "{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs --previous shows why.{{ end }} Changes to its objects have no effect until a replica recovers.",
+        "{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a replica recovers.",
       next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
     },
   ],

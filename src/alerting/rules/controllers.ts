@@ -104,8 +104,8 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
   why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
-  description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
-  next: "Run stalewatch tune --prometheus PROMETHEUS_URL.",
+  description: `{{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
+  next: "Run stalewatch tune --prometheus URL, port-forwarding if needed.",
   dashboard: "sync-period",
 };
 

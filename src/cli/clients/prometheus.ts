@@ -18,7 +18,7 @@ import {
 import { proxiedAgents, TransportFailure } from "../../library/kube/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { loginOf, readLogin } from "./prometheus-login.ts";
-import { type QueryResponse, apiUrl, getResponse, MAX_RESPONSE_BYTES } from "./query.ts";
+import { type QueryResponse, apiUrl, getResponse, LOOPBACK, MAX_RESPONSE_BYTES } from "./query.ts";
 
 interface ConnectionSettings extends PrometheusSettings {
   readonly prometheus: string;
@@ -80,6 +80,8 @@ function retryDelayMs({ headers }: QueryResponse, attempt: number): number {
   return Math.min(MAX_DELAY_MS, asked >= 0 ? asked : FIRST_DELAY_MS * 2 ** attempt);
 }
 
+const FORWARD_PORT =
+  "start a port forward. With Prometheus Operator, forward port 9090 of the prometheus-operated Service";
 const SET_CERTIFICATE = "--prometheus-cert-file and --prometheus-key-file";
 
 /** Replaces OpenSSL's messages, which are full of source file names, with a plain description. */
@@ -88,12 +90,13 @@ function problemOf(error: unknown): string {
   return (/error:\w+:/.test(message) ? networkErrorsOf(error)[0]?.problem : undefined) ?? message;
 }
 
-function suggestRemedy(error: unknown, { protocol }: URL): string {
+function suggestRemedy(error: unknown, { protocol, hostname }: URL): string {
   if (error instanceof TransportFailure) return "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
   const kind = networkErrorsOf(error)[0]?.kind;
   if (kind === "untrusted") return "set --prometheus-ca-file to the server's CA certificate";
   if (kind === "not_tls") return "start --prometheus with http://";
   if (kind === "client_certificate" || kind === "key_mismatch") return `check ${SET_CERTIFICATE}`;
+  if (kind === "refused" && LOOPBACK.test(hostname)) return `check --prometheus, or ${FORWARD_PORT}`;
   if (kind !== "lost") return "check --prometheus";
   return protocol === "https:"
     ? `if the server needs a client certificate, check ${SET_CERTIFICATE}`

@@ -108,7 +108,7 @@ export function describeHiddenCause(situation: Situation, plan: Plan): string | 
   const writesPerReconcile = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
   const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
   const start = `Without ${lacking}, real changes look just like`;
-  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If objects keep being updated while nobody edits them, skip unchanged writes`;
+  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH} for the type that it reconciles, and add "-o yaml --show-managed-fields" to see who writes. If it keeps updating objects that nobody edits, skip unchanged writes`;
   if (!addsCapacity(plan)) {
     const isSuspect =
       plan.remedy === null &&

@@ -35,7 +35,7 @@ export const downCase: RuleCase = {
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops is down",
   description:
-    "Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs --previous shows why. Changes to its objects have no effect until a replica recovers. Next: kubectl get pods -n ops",
+    "Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why. Changes to its objects have no effect until a replica recovers. Next: kubectl get pods -n ops",
   silent: {
     "it runs without an election": RUNS,
     "it was uninstalled or scaled to zero": { up: { value: undefined } },

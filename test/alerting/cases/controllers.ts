@@ -202,7 +202,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops cannot drain its queue",
     description:
-      "21 objects are waiting, and the workers can't catch up, so changes are late. It may have too few workers, a short sync period or slow requests. Next: Run stalewatch tune --prometheus PROMETHEUS_URL.",
+      "21 objects are waiting. The workers can't catch up, so changes are late. It may have too few workers, a short sync period or slow requests. Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },

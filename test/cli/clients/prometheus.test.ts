@@ -97,6 +97,14 @@ describe("a request to Prometheus", () => {
   });
 });
 
+it("suggests a port forward if nothing listens on a local port", async () => {
+  const server = await LoopbackServer.start(reply());
+  const { url } = server;
+  expect((await tune(url)).text).not.toContain("port forward");
+  await server[Symbol.asyncDispose]();
+  expect((await tune(url)).text).toContain("check --prometheus, or start a port forward");
+});
+
 function useProxy(url: string, inPod = ""): void {
   const variables = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: "", no_proxy: "", KUBERNETES_SERVICE_HOST: inPod };
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
