@@ -30,6 +30,8 @@ const SHOWN = 5;
 const SHORT_TABLE = 15;
 /** The width at which a list of type names wraps. */
 const NAMES_WIDTH = 80;
+/** Comes before an all-clear, which would otherwise seem to cover every operator. */
+const UNLISTED = "Operators without a custom type or a profile aren't listed.\n";
 
 /** Something that could not be read may hide a silent controller. */
 export function mayHideProblems({ controllers, unread, outage }: ShownReport): boolean {
@@ -58,11 +60,12 @@ export function controllersListing(
     const omitted = known.filter((controller) => !shown.includes(controller));
     const statuses = [...new Set(omitted.map(statusOf))].join(" or ");
     const more = `and ${omitted.length} more that ${omitted.length === 1 ? "is" : "are"} ${statuses}: use -o wide\n`;
+    const isCalm = known.length > 0 && !controllers.some(hasProblem);
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
       ...renderDetails(controllers),
       ...(isWide ? coverageOf(report).lists.map(renderTypes) : []),
-      summary,
+      isCalm ? UNLISTED + summary : summary,
     ].join("\n");
   };
   const unwatchedColumns = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];

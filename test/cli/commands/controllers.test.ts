@@ -397,6 +397,14 @@ web (web-operator):
 `);
   });
 
+  it("says which operators an all-clear doesn't cover", async () => {
+    const caveat = "Operators without a custom type or a profile aren't listed.";
+    const allClear = await sidecarWith({ ...mixed, controllers: [calm] });
+    expect((await controllers([allClear.sidecar])).out).toContain(`${caveat}\nNo controller needs attention`);
+    const withProblem = await sidecarWith(mixed);
+    expect((await controllers([withProblem.sidecar])).out).not.toContain(caveat);
+  });
+
   it("names hundreds of types in short lines, also for a reason of a later release", async () => {
     const unchecked = Array.from({ length: 300 }, (_, at) => ({ type: `t${at}s.example.com`, reason: "forbidden" }));
     const later = { type: "as.example.com", reason: "later", message: "why" };
