@@ -127,6 +127,9 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
   testDashboards(reader);
 
   test("one failed run of a frequent CronJob is counted, and sends nothing", async () => {
+    // A threshold for failures would replace the wait that frequent work gets by default.
+    await monitored.sidecar.stop();
+    await monitored.startSidecar(0, ["job-failed", "no-success"]);
     monitored.failsNextHeartbeat = true;
     const failedRuns = 'stalewatch_workload_recent_runs{owner_name="heartbeat", result="failed"} == 1';
     const isCounted = async (): Promise<boolean> => (await monitoring.prometheus.query(failedRuns)).length === 1;

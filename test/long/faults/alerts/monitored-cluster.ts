@@ -104,11 +104,14 @@ export class MonitoredCluster implements AsyncDisposable {
     this.controllerManager = this.#stack.use(await ControllerManager.start(this.cluster, options));
   }
 
-  /** Shortens the thresholds. `headStartMs` is added to all of them but the one for Leases. */
-  async startSidecar(headStartMs = 0): Promise<void> {
+  /**
+   * Shortens the thresholds, except for the checks in `unchanged`. `headStartMs` is added to all of them but the one
+   * for Leases.
+   */
+  async startSidecar(headStartMs = 0, unchanged: readonly string[] = []): Promise<void> {
     const { authority, admin, directory } = this.cluster;
     const thresholds = checks
-      .filter(({ thresholds: { warningMs } }) => Number.isFinite(warningMs))
+      .filter(({ id, thresholds: { warningMs } }) => Number.isFinite(warningMs) && !unchanged.includes(id))
       .map(({ id, thresholds: { warningMs } }) => ({
         check: id,
         warning: `${id === "stale-lock" ? 30_000 / SPEED : warningMs / SPEED + headStartMs}ms`,
