@@ -106,7 +106,8 @@ export function measureHistory(
     dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }, resyncs),
     workerIncrease: lastWorkerIncrease(all),
     cacheWaits: measureCacheWaits(processes),
-    notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
+    recentWorkerChange: recentWorkerChange(all),
+    notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }
 
@@ -145,18 +146,13 @@ function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): M
   return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
 }
 
-/** Explains why there is no verdict yet, if there are too few scrapes since the worker count changed. */
-function recentWorkerChange(all: History["processes"]): readonly string[] {
+/** Undefined unless there are too few scrapes since the worker count changed. */
+function recentWorkerChange(all: History["processes"]): Measurement["recentWorkerChange"] {
   const processes = sinceWorkerChange(all);
   const { interval } = scrapeCount({ processes: all });
-  const { scrapes } = scrapeCount({ processes });
-  const scrapesLeft = presentSteps(interval) + 1 - scrapes;
-  if (processes.length === all.length || scrapesLeft <= 0) return [];
-  const changed = "The number of workers has changed, and only the load since then counts.";
-  // From the second scrape on, the verdict says when to ask again, and it also allows for the first list.
-  if (scrapes > 1) return [changed];
-  const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
-  return [`${changed} To see whether that is enough, ask again ${when}.`];
+  const scrapesLeft = presentSteps(interval) + 1 - scrapeCount({ processes }).scrapes;
+  if (processes.length === all.length || scrapesLeft <= 0) return undefined;
+  return { secondsLeft: interval > 0 ? scrapesLeft * interval : undefined };
 }
 
 interface History {

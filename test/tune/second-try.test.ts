@@ -19,10 +19,14 @@ const POLLER = {
 
 type Life = readonly [workers: number, minutes: number, setup?: object];
 
-function after(...lives: readonly Life[]): Promise<Recommendation> {
+function simulate(...lives: readonly Life[]): SimulatedController {
   const controller = new SimulatedController(seededRandom(1));
   for (const [workers, minutes, setup] of lives) controller.run({ ...POLLER, workers, ...setup }, minutes);
-  return controller.tune();
+  return controller;
+}
+
+function after(...lives: readonly Life[]): Promise<Recommendation> {
+  return simulate(...lives).tune();
 }
 
 function rankingOf(advice: Recommendation): string {
@@ -50,10 +54,19 @@ describe("a plain controller that restarts with more objects than it can resync"
   const healthy: Life = [2, 60, { ...plain, objects: objectsOf(120, 1.5) }];
   const grown = { ...plain, objects: objectsOf(900, 1.5) };
 
-  it("gets no workers for the wait while its bursts may still turn out to be resyncs", async () => {
-    const advice = await after(healthy, [2, 50, grown]);
+  it.each([
+    [{}, "--sync-period and --objects"],
+    [{ objects: 900 }, "--sync-period"],
+    [{ syncPeriodSeconds: 300 }, "--objects"],
+  ])("gets no workers while its bursts may be resyncs, and with %j is asked for %s", async (flags, asked) => {
+    const advice = await simulate(healthy, [2, 50, grown]).tune(flags);
     expect(advice).toMatchObject({ state: "overloaded", workers: null });
-    expect(advice.missing).toEqual([expect.stringContaining("set --objects")]);
+    expect(advice.verdict).toContain(`To find out now, set ${asked}.`);
+  });
+
+  it("gets a longer period with both flags", async () => {
+    const advice = await simulate(healthy, [2, 50, grown]).tune({ objects: 900, syncPeriodSeconds: 300 });
+    expect(advice).toMatchObject({ limit: "period", workers: null, recommendedSeconds: 3_600 });
   });
 
   it("gets advice once it has run for an hour", async () => {
@@ -70,6 +83,12 @@ describe("after a change of the workers", () => {
     expect(advice.load?.headroom).toBeCloseTo(0.28, 1);
     expect(rankingOf(advice).match(/ask again in \w+/gi)).toEqual(minutes === 2 ? ["Ask again in 90s"] : null);
     expect(rankingOf(advice)).not.toContain("stuck worker");
+  });
+
+  it("says when to ask again even if no reconcile has finished yet", async () => {
+    const slow = { objects: objectsOf(10, 100), intervals: {} };
+    const advice = await after([1, 70, slow], [4, 1, slow]);
+    expect(advice.notes).toContainEqual(expect.stringContaining("ask again in"));
   });
 
   it("takes no advice from the old process at the first scrape of the new one", async () => {

@@ -83,6 +83,8 @@ export interface Measurement {
   readonly cacheWaits?: RecentWaits | undefined;
   /** Such as 31, if the process is a program of Kubernetes 1.31. */
   readonly kubernetesMinor?: number | undefined;
+  /** Set until there are enough scrapes since the number of workers changed. */
+  readonly recentWorkerChange?: { readonly secondsLeft: number | undefined } | undefined;
   /** What the user must know about the inputs, such as a flag that the history contradicts. */
   readonly notes?: readonly string[];
 }

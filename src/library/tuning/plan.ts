@@ -16,7 +16,14 @@ import { MAX_ERROR_SHARE } from "./load.ts";
 import { MAX_LOAD } from "./model.ts";
 import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
-import { findMissedWait, isRateBound, LATE_SECONDS, sizeForSlowReconciles, sizeForWait } from "./wait.ts";
+import {
+  findMissedWait,
+  flagsToRuleOutResyncs,
+  isRateBound,
+  LATE_SECONDS,
+  sizeForSlowReconciles,
+  sizeForWait,
+} from "./wait.ts";
 
 export function choosePlan(situation: Situation): Plan {
   const plan = chooseRemedy(situation);
@@ -34,7 +41,7 @@ export function choosePlan(situation: Situation): Plan {
 /** Faults come first, because they distort every measurement of the load. */
 function chooseRemedy(situation: Situation): Plan {
   const { measurement, ledger } = situation;
-  const { load, pressure, cacheWaits, loopingObjects } = measurement;
+  const { load, cacheWaits, loopingObjects } = measurement;
   if (typeof load?.endedSecondsAgo === "number") return planCapacity(situation);
   const stale = cacheWaits && cacheObstacle(cacheWaits);
   if (stale) return blockedBy(stale);
@@ -46,9 +53,7 @@ function chooseRemedy(situation: Situation): Plan {
     (isStart ? planStart(situation) : (planRetreat(situation) ?? planSpinning(situation) ?? planLoad(situation)));
   if (plan.limit !== null) return plan;
   if (load?.hangingWorkers) return planHanging(situation, plan);
-  // If resyncs turn out to cause the overload, the remedy is a longer period, and not enough workers to drain each one.
-  const isUnexplained = pressure?.isOverloaded && pressure.awaitsResyncs;
-  return (isStart || isUnexplained ? undefined : planWait(situation)) ?? plan;
+  return (isStart ? undefined : planWait(situation)) ?? plan;
 }
 
 /**
@@ -84,6 +89,8 @@ function planWait(situation: Situation): Plan | undefined {
   const { values, settings, workers } = situation;
   // The limiter hides how much work arrives, so this doubles the rate.
   if (isRateBound(situation)) return planCapacity(situation, { basis: "rate", busyWorkers: 2 * MAX_LOAD * workers });
+  // If resyncs turn out to cause an overload, it needs a longer period, rather than enough workers to drain each one.
+  if (flagsToRuleOutResyncs(situation).length > 0) return undefined;
   const backlog = findMissedWait(situation);
   if (!backlog) {
     const need = sizeForSlowReconciles(situation);

@@ -40,6 +40,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
   const { intervals, ...advice } = adviseSettings(situation, plan);
   const isRated = period !== undefined && followsPeriod(situation, plan);
   const requeue = period && plan.sizing && decision === "add-workers" ? longerRequeueSeconds(period) : undefined;
+  const askAgainSeconds = askAgainSecondsOf(situation, plan, state);
   return {
     controller,
     decision,
@@ -51,7 +52,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     goals: judgeGoals(situation, state),
     ledger,
     checkFirst: listChecks(situation, plan),
-    askAgainSeconds: rounded(askAgainSecondsOf(situation, plan, state)),
+    askAgainSeconds: rounded(askAgainSeconds),
     notKnown: isRated ? periodGaps(situation) : [],
     isEstimate: isRated && measurement.isEstimate === true,
     limit: plan.limit,
@@ -70,6 +71,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     inputs,
     ...listMissing(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
+    notes: [...(measurement.notes ?? []), ...noteWorkerChange(measurement, askAgainSeconds), ...notesOn(situation)],
   };
 }
 
@@ -186,7 +188,7 @@ function listMissing(
   return { missing: lacking, waitSeconds: rounded(measurement.waitSeconds) };
 }
 
-type MeasuredFields = "staleCaches" | "measuredDrainSeconds" | "load" | "work" | "starvedKeys" | "notes";
+type MeasuredFields = "staleCaches" | "measuredDrainSeconds" | "load" | "work" | "starvedKeys";
 
 function measuredOf(
   situation: Situation,
@@ -204,7 +206,6 @@ function measuredOf(
     changeWaitSeconds: rounded(changeWaitOf(measurement)),
     queueWaitSeconds: rounded(queueWaitSeconds),
     starvedKeys: countStarvedKeys(measurement) ?? null,
-    notes: [...(measurement.notes ?? []), ...notesOn(situation)],
   };
 }
 
@@ -216,6 +217,16 @@ function changeWaitOf({ counted, inputs, pressure }: Measurement): number | unde
   const isLikeAny = inputs.priorityQueue?.value === false && pressure?.isOverloaded;
   const anyKeyWait = isLikeAny ? counted?.queueWaitSeconds : undefined;
   return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? anyKeyWait;
+}
+
+/** Only says when to ask again if the verdict doesn't, because the verdict's time also allows for the first list. */
+function noteWorkerChange({ recentWorkerChange }: Measurement, askAgainSeconds: number | undefined): readonly string[] {
+  if (!recentWorkerChange) return [];
+  const changed = "The number of workers has changed, and only the load since then counts.";
+  if (askAgainSeconds !== undefined) return [changed];
+  const { secondsLeft } = recentWorkerChange;
+  const when = secondsLeft === undefined ? "later" : `in ${roundedDuration(secondsLeft)}`;
+  return [`${changed} To see whether that is enough, ask again ${when}.`];
 }
 
 function notesOn(situation: Situation): readonly string[] {

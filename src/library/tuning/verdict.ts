@@ -10,10 +10,12 @@ import { percent, type Present } from "./limit.ts";
 import { describeRemedy } from "./remedy-text.ts";
 import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
-import { findMissedWait, findUnclearWait, isRateBound, maxWaitOf } from "./wait.ts";
+import { findMissedWait, findUnclearWait, flagsToRuleOutResyncs, isRateBound, maxWaitOf } from "./wait.ts";
 
 export function verdictOf(situation: Situation, plan: Plan, state: State): string {
   const sentences = [describeState(situation, state), ...describeRemedy(situation, plan)];
+  const flags = plan.limit === null ? flagsToRuleOutResyncs(situation) : [];
+  if (flags.length > 0) sentences.push(`Its bursts may be resyncs. To find out now, set ${flags.join(" and ")}.`);
   const seconds = askAgainSecondsOf(situation, plan, state);
   if (seconds !== undefined) sentences.push(`Ask again in ${roundedDuration(seconds)}.`);
   return sentences.filter(Boolean).join(" ");

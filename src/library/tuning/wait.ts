@@ -26,6 +26,15 @@ export function findUnclearWait(situation: Situation): Backlog | undefined {
   return unclear && unclear.waitSeconds > maxWaitOf(situation) ? unclear : undefined;
 }
 
+/** The flags that would show whether the bursts behind an overload are resyncs. Empty if that isn't in question. */
+export function flagsToRuleOutResyncs({ measurement: { pressure }, values }: Situation): readonly string[] {
+  if (!pressure?.isOverloaded || !pressure.awaitsResyncs) return [];
+  return [
+    ...(values.syncPeriodSeconds === undefined ? ["--sync-period"] : []),
+    ...(values.objects === undefined ? ["--objects"] : []),
+  ];
+}
+
 /** A reconcile that the limiter turns away counts too, so a process at its limit reports about twice the rate. */
 const RATE_BOUND_FACTOR = 1.5;
 const RATE_BOUND_SECONDS = 180;
