@@ -4,7 +4,14 @@ import { createJob, forEach } from "../../real/jobs.ts";
 import { rounds } from "./alerts/faults.ts";
 import { loadGrafana } from "./alerts/grafana.ts";
 import { MonitoredCluster } from "./alerts/monitored-cluster.ts";
-import { headOf, type Monitoring, type Notification, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
+import {
+  headOf,
+  type Monitoring,
+  type Notification,
+  shortened,
+  startMonitoring,
+  textOf,
+} from "../../real/alerts/monitoring.ts";
 import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
 import { DashboardReader, testDashboards } from "./alerts/reader.ts";
 
@@ -14,6 +21,14 @@ const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 const AFTER_RESTART_MS = 75_000;
 /** Longer than any `for` and `group_wait` together. */
 const QUIET_MS = 70_000;
+
+/**
+ * Restarting the sidecar during a dead watch can make its lag count as recurring. StalewatchCacheLagging would then
+ * outlast the page that inhibits it, which is a documented limit. The range is that of the rule, including its offset.
+ */
+const RECURRING_LAG = shortened(
+  'resets(target:stalewatch_cache_lagging:max{target="kube-controller-manager"}[35m]) > 1',
+);
 
 /** Prometheus repeats a resolved alert for 15 minutes, so one of an earlier round can ride along in a notification about the same program. */
 function withoutEarlierRounds(sent: Notification, startedAt: number): Notification {
@@ -94,6 +109,11 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
         (error: unknown) => expect.soft(error, rows).toBeUndefined(),
       );
       await noteQueriesWithData();
+      await eventually(
+        "no lag counts as recurring",
+        async () => (await prometheus.query(RECURRING_LAG)).length === 0,
+        WAIT,
+      );
       expect.soft(received().map(headOf).toSorted()).toEqual(heads("firing"));
       await forEach(faults, async (fault) => await fault.fix(monitored));
       console.log([title, ...received().map((sent) => `${headOf(sent)}\n${textOf(sent)}`), rows].join("\n\n"));
