@@ -24,8 +24,3 @@ export function problemKeyOf(finding: Finding): string {
   const { object, check, reason, node, suspect, causedBy, message, sharedText = message } = finding;
   return JSON.stringify([object.kind, check, reason, node, suspect, causedBy, sharedText]);
 }
-
-export function statusOf({ state, severity, silencedUntil }: Finding): string {
-  if (silencedUntil !== undefined) return "silenced";
-  return state === "stuck" || state === "failed" ? severity : state;
-}

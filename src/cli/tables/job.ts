@@ -4,13 +4,13 @@
 // its pods may be unreadable, so `explainNoFinding` says which it is.
 import { oneLine } from "../../library/base/index.ts";
 import type { JobsReport, JobView } from "../../jobs/index.ts";
-import { type Finding, kubectl, WHY_NO_LOG } from "../../cluster/findings/index.ts";
+import { type Finding, kubectl, statusOf, WHY_NO_LOG } from "../../cluster/findings/index.ts";
 import { repeatsItself } from "../../cluster/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, formatAgo, indented, renderRows, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { paintFindings, statusOf, whyOf } from "./finding.ts";
+import { paintFindings, whyOf } from "./finding.ts";
 import { jobsListing } from "./jobs.ts";
 import { excerptLines, renderLog } from "./log.ts";
 

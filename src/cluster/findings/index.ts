@@ -9,6 +9,7 @@ export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export * from "./labels.ts";
 export * from "./log.ts";
+export * from "./order.ts";
 export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
   BEFORE_START,

@@ -4,10 +4,9 @@
 // problem, so the row shows the image as `main`, and the blocked CronJob as `related`. Findings with a shared cause
 // also get one row, as do an owner's runs that fail in the same way.
 import { omitUndefined } from "../../../library/base/index.ts";
-import type { Finding } from "../../../cluster/findings/index.ts";
+import { byStatus, byTrouble, type Finding, statusOf } from "../../../cluster/findings/index.ts";
 import type { PendingProblem } from "../../../jobs/index.ts";
-import { problemKeyOf, statusOf } from "../finding.ts";
-import { byStatus, byTrouble } from "./order.ts";
+import { problemKeyOf } from "../finding.ts";
 
 /** Findings with the same cause. The first one speaks for all. */
 export type Group = readonly [Finding, ...Finding[]];

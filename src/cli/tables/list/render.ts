@@ -1,13 +1,12 @@
 // The list of findings: its count, its rows, the next step and the pending problems.
 import { oneLine, pluralize } from "../../../library/base/index.ts";
 import { keyOf } from "../../../library/kube/index.ts";
-import type { Finding } from "../../../cluster/findings/index.ts";
+import { type Finding, statusOf, troubleOf } from "../../../cluster/findings/index.ts";
 import type { JobsReport, PendingProblem } from "../../../jobs/index.ts";
 import { renderTable } from "../../output.ts";
 import type { Terminal } from "../../terminal.ts";
-import { paintFindings, statusOf } from "../finding.ts";
+import { paintFindings } from "../finding.ts";
 import { renderWrapped, wrap } from "./layout.ts";
-import { troubleOf } from "./order.ts";
 import type { Problem } from "./problems.ts";
 import { cellsOf, HEADER, nameOf, whyInLines, whyInOneLine } from "./text.ts";
 

@@ -1,8 +1,8 @@
 // Builds the text of one row in the list of findings. It can contain anything from the cluster, so callers must still
 // sanitize it before printing.
-import { byAge, type ContainerLog, type Finding } from "../../../cluster/findings/index.ts";
+import { byAge, type ContainerLog, type Finding, statusOf } from "../../../cluster/findings/index.ts";
 import { formatAge } from "../../output.ts";
-import { statusOf, whyOf } from "../finding.ts";
+import { whyOf } from "../finding.ts";
 import { excerptLines } from "../log.ts";
 import type { Group, Problem } from "./problems.ts";
 

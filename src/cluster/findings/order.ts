@@ -1,6 +1,6 @@
-// Compares the findings of the list.
-import type { CheckId, Finding } from "../../../cluster/findings/index.ts";
-import { statusOf } from "../finding.ts";
+// Ranks findings, so that `stalewatch jobs` and the status page lead with the same problem.
+import type { CheckId } from "./check-ids.ts";
+import type { Finding } from "./finding.ts";
 
 const STATUSES = ["critical", "warning", "pending", "info", "queued", "silenced"];
 
@@ -11,6 +11,11 @@ type Trouble = (typeof TROUBLES)[number];
 const FAILING: ReadonlySet<CheckId> = new Set(["crash-loop", "eviction-loop", "failure-not-recorded", "index-failed"]);
 /** These checks see only that work takes long, so it may still succeed. */
 const SLOW: ReadonlySet<CheckId> = new Set(["init-container", "long-running", "queued", "run-blocked"]);
+
+export function statusOf({ state, severity, silencedUntil }: Finding): string {
+  if (silencedUntil !== undefined) return "silenced";
+  return state === "stuck" || state === "failed" ? severity : state;
+}
 
 export function troubleOf({ state, check, causedBy }: Finding): Trouble {
   if (state === "failed" || FAILING.has(check)) return "failing";
