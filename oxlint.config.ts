@@ -40,9 +40,7 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
     importNames: ["loadCluster"],
     message: "use loadClusterWithoutSecrets, which never reads Secrets",
   };
-  // Deprecated exports name things that their folders no longer offer to others.
-  const throughIndex = allowed.length > 0 && folder !== "library/deprecated";
-  const patterns = [upwards, ...(throughIndex ? [inside] : []), ...(folder === "cli" ? [secrets] : [])];
+  const patterns = [upwards, ...(allowed.length > 0 ? [inside] : []), ...(folder === "cli" ? [secrets] : [])];
   return { files: [`src/${folder}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
 
@@ -96,7 +94,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   categories: { correctness: "error", suspicious: "error", perf: "error" },
   options: { typeAware: true },
   // npm ci does not install the libraries of tools/grafana/page. The suite `dashboards` checks its types.
-  ignorePatterns: ["dist/**", "node_modules/**", "test/deprecated/job-runner/**", "tools/grafana/page/**"],
+  ignorePatterns: ["dist/**", "node_modules/**", "tools/grafana/page/**"],
   rules: {
     "import/no-default-export": "error",
     "import/no-cycle": ["error", { ignoreTypes: false }],

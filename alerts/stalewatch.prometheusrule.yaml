@@ -271,55 +271,6 @@ spec:
               responds. Next: kubectl get --raw '/readyz?verbose'
     - name: stalewatch.jobs
       rules:
-        # When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets
-        # that when it restarts, so the rule keeps its own last value. One that exports neither time gets a minute
-        # for its first list.
-        - record: cluster:stalewatch_installed:timestamp
-          expr: |-
-            min by (cluster) (
-              last_over_time(cluster:stalewatch_installed:timestamp[7d])
-              or stalewatch_installed_timestamp_seconds
-              or stalewatch_check_start_timestamp_seconds
-              or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
-            )
-            and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
-        # The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their
-        # own.
-        - record: cause:stalewatch_explained:group
-          expr: |-
-            group by (cluster, check, cause) (
-              stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
-                stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]
-              ) == 1
-              or stalewatch_stuck_since_timestamp_seconds{check=~"kueue-suspended|kueue-quota-leak"} and on (cluster) last_over_time(
-                stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m]
-              )
-            )
-        # A sidecar up to 0.7.0 chooses no alerts, so each of its findings that is a root cause raises one.
-        - record: owner:stalewatch_internal_older_sidecar_since:min
-          expr: |-
-            label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-              label_join(
-                (
-                  stalewatch_stuck_since_timestamp_seconds{severity!="info", reason!="LeaseNotRenewed"}
-                  or stalewatch_failed_since_timestamp_seconds{severity!="info"}
-                )
-                unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds
-                unless on (cluster, namespace, owner_kind, owner_name, check)
-                  last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m]),
-                "scope", ",", "severity", "cause", "namespace"
-              ),
-              "alert", "StalewatchJobOwnerStuck", "", ""),
-              "alert", "StalewatchJobStuck", "resource", "jobs|pods"),
-              "alert", "StalewatchJobFailed", "check", "job-failed"),
-              "alert", "StalewatchJobsBlocked", "cause", ".+"),
-              "scope", "cluster", "scope", "[^,]*,scheduler default-scheduler,.*"),
-              "alert_namespace", "$1", "scope", "warning,.*,(.*)")
-        # The texts of each alert. A sidecar up to 0.7.0 exports only the messages of its findings.
-        - record: owner:stalewatch_internal_text:info
-          expr: |-
-            stalewatch_finding_alert_info
-            or stalewatch_finding_info unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds
         # The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An
         # alert continues while a restarted sidecar sees its problem, but has lost its age.
         - record: owner:stalewatch_internal_alert_since:min
@@ -331,8 +282,7 @@ spec:
                   or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
                     unless on (cluster, job, instance) stalewatch_check_threshold_seconds
                 )
-                or owner:stalewatch_internal_older_sidecar_since:min
-                or (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[1h]) or last_over_time(owner:stalewatch_internal_older_sidecar_since:min[1h]))
+                or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[1h])
                   and on (cluster, namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
               ),
               "namespace", "$1", "namespace", "(.+)")
@@ -342,7 +292,7 @@ spec:
         - record: owner:stalewatch_internal_old:group
           expr: |-
             group by (cluster, namespace, owner_kind, owner_name, work_name) (
-              (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s]) or last_over_time(owner:stalewatch_internal_older_sidecar_since:min[150s]))
+              last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
               < on (cluster) group_left () cluster:stalewatch_installed:timestamp
             )
         # How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,
@@ -374,21 +324,21 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
               }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
-              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
-              first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{
-              . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels
+              }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+              .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+              "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of
+              {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }}{{ end }}
         # Fires if the last run of a CronJob or another Job has failed, or keeps failing. Work that runs again
         # within half an hour only alerts once it keeps failing. Retrying or failing again doesn't raise a new
         # alert.
@@ -405,21 +355,21 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
               }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
-              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
-              first }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says:
-              {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels
+              }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+              .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+              "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query "vector(time())" }} (as of
+              {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{ .Labels.sidecar_address }}{{ else
-              }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --logs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{
+              . }}{{ end }} --logs{{ end }}
         # Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers
         # causes that several owners share.
         - alert: StalewatchJobOwnerStuck
@@ -435,21 +385,21 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
               }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
-              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
-              first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{
-              . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels
+              }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+              .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+              "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of
+              {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }}{{ end }}
         # Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is
         # a controller or a scheduler, the alert carries that component's program_id label.
         - alert: StalewatchJobsBlocked
@@ -475,7 +425,7 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time()
-              * owner:stalewatch_internal_text:info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "")
+              * stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "")
               $labels.cause (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . | first }}{{ with
               .Labels }}{{ if not $labels.namespace }}, among them {{ .namespace }}/{{ .owner_name }}{{ end }}: {{
               .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{
@@ -483,12 +433,12 @@ spec:
               end }}
             description: >-
               Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, cause=%q, namespace=~%q})` (or $labels.cluster "") (or
-              $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+              cause=%q, namespace=~%q})` (or $labels.cluster "") (or $labels.cluster "") $labels.cause (or
+              $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }}{{ end }}
         # Since when each lease has been expired.
         - record: lease:stalewatch_internal_expired_since:min
           expr: |-
@@ -1339,8 +1289,7 @@ spec:
             / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
             unless on (cluster, namespace, job, instance, controller) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
         # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
-        # Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length
-        # counts instead.
+        # client-node informers don't always measure that, so there a wait of that length counts instead.
         - record: cache:stalewatch_internal_late:group
           expr: |-
             last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
@@ -1515,352 +1464,3 @@ spec:
             description: >-
               A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the
               process log for Collector failed.
-    - name: stalewatch.unused-by-alerts.controllers
-      rules:
-        # The controllers and leases of each process but the sidecar.
-        - record: controller:stalewatch_known:group
-          expr: |-
-            group by (cluster, namespace, job, controller, name) (
-              (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
-              or leader_election_master_status and on (cluster, job, instance)
-                (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
-              or last_over_time(controller:stalewatch_known:group[1d]) and on (cluster, namespace, job) up
-            )
-        # The names that other alerts may have for the program of each controller: its job, or the controller
-        # itself.
-        - record: controller:stalewatch_known_program:group
-          expr: |-
-            group by (cluster, namespace, job, controller, program) (
-              label_replace(
-                controller:stalewatch_known:group,
-                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              or label_replace(controller:stalewatch_known:group, "program", "$1", "controller", "(.+)")
-            )
-        # The processes whose outage would be no news, because their lease or the API server has an alert.
-        - record: job:stalewatch_outage_explained:group
-          expr: |-
-            group by (cluster, namespace, job) (
-              controller:stalewatch_known:group and on (cluster, name) label_replace(
-                ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
-                "name", "$1", "owner_name", "(.+)")
-              or controller:stalewatch_known:group
-                and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
-            )
-        # The alerts that fire for a program as a whole.
-        - record: program:stalewatch_alerts:group
-          expr: |-
-            group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-              group without (program) (ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing"}),
-              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"),
-              "program", "$1", "target", "(.+)"),
-              "program", "$1", "cause", "scheduler (.+)"),
-              "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
-              "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
-              "program", "kueue", "cause", "manager Kueue")
-            )
-        # The objects that wait for each controller, except in a standby.
-        - record: controller:workqueue_depth:sum
-          expr: |-
-            sum by (cluster, namespace, job, controller) (
-              label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")
-              unless on (cluster, job, instance) max without (name) (leader_election_master_status) == 0
-              unless on (cluster, job, instance, name)
-                (queue:workqueue_finished:total == 0 and on (cluster, namespace, job, name) queue:workqueue_finished:total > 0)
-            )
-        # The names that other alerts may have for the program of each queue: its job, or the controller itself.
-        - record: controller:workqueue_program:group
-          expr: |-
-            group by (cluster, namespace, job, controller, program, severity) (
-              label_replace(
-                label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "critical", "", "")
-              or label_replace(
-                label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "warning", "", "")
-            )
-        # The severities of the alerts that fire for a controller, its program or the API server.
-        - record: controller:stalewatch_reported:group
-          expr: |-
-            group by (cluster, namespace, job, controller, severity) (
-              ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", alertstate="firing"}
-                unless ALERTS{severity="info"}
-              or controller:workqueue_program:group and on (cluster, program, severity)
-                (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or program:stalewatch_alerts:group)
-              or controller:workqueue_program:group{severity="critical"}
-                and on (cluster) ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}
-            )
-        # The processes with a cache that stays stalled although it lacks no old write.
-        - record: job:stalewatch_frozen_cache:group
-          expr: |-
-            group by (cluster, namespace, job) (
-              min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
-              unless ignoring (state) stalewatch_cache_missing_write_seconds > 300
-            )
-        # The processes in which three watches of a cache have fallen silent.
-        - record: job:stalewatch_silent_watches:group
-          expr: |-
-            group by (cluster, namespace, job) (
-              stalewatch_longest_stale_sync_wait_seconds
-              and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5
-            )
-            unless on (cluster, namespace, job) (
-              ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
-              unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-            )
-        # The worst cache of each process: one that calls itself stalled, or else the one with the longest wait, or
-        # else the one with the most silent watches.
-        - record: job:stalewatch_worst_watch:max
-          expr: |-
-            topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource) (
-              (max_over_time(stalewatch_own_cache_state{state="stalled"}[2m]) == 1) * Inf
-              or max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300
-              or increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 0
-            ))
-        # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
-        # only wait.
-        - record: job:workqueue_throttled:ratio2h
-          expr: |-
-            sum by (cluster, namespace, job) (increase(rest_client_rate_limiter_duration_seconds_sum[2h]))
-            / (sum by (cluster, namespace, job) (increase(workqueue_work_duration_seconds_sum[2h])) > 0)
-            >= 0.2
-        # The conflicts of each process.
-        - record: job:rest_client_conflicts:increase15m
-          expr: |-
-            sum by (cluster, namespace, job) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0
-        # The failed reconciles of each controller, including conflicts.
-        - record: controller:reconcile_errors:increase15m
-          expr: |-
-            sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-        # The failed reconciles of a controller with either library, including conflicts.
-        - record: controller:stalewatch_reconcile_errors:increase15m
-          expr: |-
-            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-        # All reconciles of each controller.
-        - record: controller:reconciles:increase15m
-          expr: |-
-            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
-            or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
-        # The controllers in which nothing succeeds.
-        - record: controller:reconcile_errors:only18m
-          expr: |-
-            sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[18m]))
-            / sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[18m])) == 1
-            unless on (cluster, namespace, job) job:rest_client_conflicts:increase15m
-    - name: stalewatch.unused-by-alerts.waits
-      rules:
-        # The skipped reconciles a minute ago.
-        - record: controller:stale_sync_skips:offset1m
-          expr: |-
-            stale_sync_skips_total offset 1m
-            or label_replace(capi_reconcile_stale_cache_skips_total offset 1m, "resource", "$1", "cached_kind", "(.+)")
-            or label_replace(daemonset_controller_stale_sync_skips_total offset 1m, "controller", "daemonset", "", "")
-            or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total offset 1m, "controller", "horizontalpodautoscaler", "", "")
-            or label_replace(job_controller_stale_sync_skips_total offset 1m, "controller", "job", "", "")
-            or label_replace(replicaset_controller_stale_sync_skips_total offset 1m, "controller", "replicaset", "", "")
-            or label_replace(statefulset_controller_stale_sync_skips_total offset 1m, "controller", "statefulset", "", "")
-        # The share of skipped reconciles in 15 minutes.
-        - record: controller:stale_sync_skips:ratio15m
-          expr: |-
-            (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[15m])) > 0)
-            / ((
-              sum by (cluster, namespace, job, controller) (
-                label_replace(rate(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")
-              )
-              or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[15m]))
-            ) > 0)
-            and sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
-        # The share in 3 minutes.
-        - record: controller:stale_sync_skips:ratio3m
-          expr: |-
-            (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[3m])) > 0)
-            / ((
-              sum by (cluster, namespace, job, controller) (
-                label_replace(rate(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")
-              )
-              or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[3m]))
-            ) > 0)
-        # The share in the last minute.
-        - record: controller:stale_sync_skips:ratio1m
-          expr: |-
-            (sum by (cluster, namespace, job, controller) (controller:stale_sync_skips:total - controller:stale_sync_skips:offset1m) > 0)
-            / ((
-              sum by (cluster, namespace, job, controller) (
-                label_replace(workqueue_adds_total - workqueue_adds_total offset 1m, "controller", "$1", "name", "(.+)")
-              )
-              or sum by (cluster, namespace, job, controller) (controller_runtime_reconcile_total - controller_runtime_reconcile_total offset 1m)
-            ) > 0)
-        # How long a controller waits for a cache: the higher of the mean and the longest scraped wait.
-        - record: cache:stale_sync_wait_seconds:max3m
-          expr: |-
-            increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0)
-              > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-        # How late the program's own writes reach a cache for which it skips, or else how long it waits.
-        - record: controller:stalewatch_write_delay_seconds:max3m
-          expr: |-
-            max by (cluster, namespace, job, controller) (
-              ((cache:stale_sync_wait_seconds:max3m)
-                unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-                unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
-              or 0 * (increase(stale_sync_skips_total[3m]) > 0)
-                + on (cluster, namespace, job, instance, group, resource) group_left ()
-                max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
-            )
-        # 1 if the sidecar has found a cache fresh, in a range that bridges its restart.
-        - record: program:stalewatch_cache_fresh:max5m
-          expr: |-
-            max by (cluster, program, resource) (
-              label_replace(
-                max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
-                "program", "$1", "target", "(.+)")
-              or label_replace(
-                max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
-                "program", "$1", "name", "(.+)")
-            )
-        # The controllers with a cache that neither the sidecar calls fresh nor the library times.
-        - record: controller:stalewatch_lag_unmeasured:group
-          expr: |-
-            group by (cluster, namespace, job, controller) (
-              label_replace(
-                controller:stale_sync_skips:total,
-                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                unless on (cluster, program) program:stalewatch_cache_fresh:max5m == 1
-              or label_replace(
-                controller:stale_sync_skips:total,
-                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                and on (cluster, program, resource) program:stalewatch_cache_fresh:max5m == 0
-            )
-            unless on (cluster, namespace, job, controller) stalewatch_longest_stale_sync_wait_seconds
-        # The mean wait of more than 10 reads of controller-runtime for its cache.
-        - record: job:consistency_wait_seconds:usual15m
-          expr: |-
-            sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
-            / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
-            or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
-              and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10)
-        # The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram.
-        - record: job:consistency_wait_seconds:usual3m
-          expr: |-
-            0 * (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
-            / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
-            or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
-              and histogram_quantile(1, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30)
-        # The waiting processes for which an alert that names the cause is pending.
-        - record: job:stalewatch_cause_pending:group
-          expr: |-
-            group by (cluster, namespace, job) (
-              (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)
-                and on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
-              or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
-            )
-        # The controllers without a measured cache whose share has been high for 15 minutes.
-        - record: controller:stale_sync_skips:lasting
-          expr: |-
-            count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15
-            and controller:stalewatch_lag_unmeasured:group
-    - name: stalewatch.unused-by-alerts.sidecar
-      rules:
-        # The pending and firing alerts about one controller.
-        - record: controller:stalewatch_active_alerts:group
-          expr: |-
-            group by (alertname, cluster, namespace, job, controller, program, severity) (
-              label_replace(
-                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              or label_replace(
-                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-                "program", "$1", "controller", "(.+)")
-            )
-        # The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
-        - record: program:stalewatch_other_alerts:group
-          expr: |-
-            group by (cluster, program, severity) (
-              program:stalewatch_alerts:group
-              or controller:stalewatch_active_alerts:group
-                and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
-              or label_replace(
-                min by (cluster, program) (
-                  controller:stalewatch_known_program:group
-                  and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-                ),
-                "severity", "critical", "", "")
-            )
-        # A lag that has returned twice, until StalewatchCacheLagging fires.
-        - record: target:stalewatch_recurring_lag_seconds:max
-          expr: |-
-            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
-            and on (cluster, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
-            and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
-            unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
-        # Since when each program has not answered. It stays critical while its alert is, and several objects wait.
-        - record: program:stalewatch_no_answer_since:min
-          expr: |-
-            min by (cluster, program, severity) (
-              label_replace(
-                min by (cluster, program) (
-                  (controller:stalewatch_no_answer_since:min unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
-                  and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}
-                ),
-                "severity", "critical", "", "")
-              or controller:stalewatch_no_answer_since:min
-            )
-    - name: stalewatch.unused-by-alerts.jobs
-      rules:
-        # Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more
-        # minutes, because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know
-        # its age.
-        - record: owner:stalewatch_finding_since:min
-          expr: |-
-            min by (cluster, namespace, owner_kind, owner_name, check, resource, reason, severity, cause) (label_replace(
-              (
-                stalewatch_stuck_since_timestamp_seconds{severity!="info"}
-                or stalewatch_failed_since_timestamp_seconds{severity!="info"}
-              )
-              unless on (cluster, namespace, owner_kind, owner_name, check)
-                last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
-              unless on (cluster, check, cause) cause:stalewatch_explained:group,
-              "namespace", "$1", "namespace", "(.*)"
-            ))
-            or last_over_time(owner:stalewatch_finding_since:min[10m]) and on (cluster, namespace, owner_kind, owner_name, check)
-              label_replace(stalewatch_finding_undated_info, "namespace", "$1", "namespace", "(.*)")
-        # The problems from before the installation. One stays old while it lasts, even if later runs have it too,
-        # and a new one stays new, even if a restarted sidecar dates it earlier.
-        - record: owner:stalewatch_old_finding:group
-          expr: |-
-            group by (cluster, namespace, owner_kind, owner_name, check) (
-              owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
-                < on (cluster) group_left () cluster:stalewatch_installed:timestamp
-                unless on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_new_finding_since:min[1h])
-              or owner:stalewatch_finding_since:min
-                and on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])
-            )
-        # All other problems of Jobs. They wait for the time of the installation, which remote write may deliver
-        # later.
-        - record: owner:stalewatch_new_finding_since:min
-          expr: |-
-            owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
-            and on (cluster) cluster:stalewatch_installed:timestamp
-            unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
-        # How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical
-        # cause or kube-scheduler once for the cluster.
-        - record: cause:stalewatch_blocked_owners:count
-          expr: |-
-            count by (cluster, namespace, cause, severity) (label_replace(label_join(
-              group by (cluster, namespace, owner_kind, owner_name, cause, severity) (
-                owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed", cause!=""}
-                and on (cluster) cluster:stalewatch_installed:timestamp
-                unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
-              ),
-              "scope", ",", "severity", "cause", "namespace"),
-              "namespace", "", "scope", "critical,.*|[^,]*,scheduler default-scheduler,.*")
-            )
-        # The program behind the cause of each finding or lingering alert, so that no two alerts report the same
-        # program.
-        - record: cause:stalewatch_program:group
-          expr: |-
-            label_replace(label_replace(label_replace(label_replace(
-              group by (cluster, cause) (owner:stalewatch_finding_since:min or ALERTS),
-              "program", "$1", "cause", "scheduler (.+)"),
-              "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
-              "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
-              "program", "kueue", "cause", "manager Kueue")

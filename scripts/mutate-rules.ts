@@ -18,7 +18,7 @@ const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Neq: ["=="],
 };
 
-const rules = ruleFile({ unusedRules: false }).groups.flatMap((group) => group.rules);
+const rules = ruleFile().groups.flatMap((group) => group.rules);
 const nameOf = ({ alert, record }: PrometheusRule): string => alert ?? record ?? "";
 
 /** A limit for a count means the same until it has moved by one. */

@@ -4,7 +4,6 @@
  */
 export const SLOW_FILES: readonly string[] = [
   // Static checks
-  "deprecated/library-exports",
   "docs/code-blocks",
   "docs/errors",
   "field/related-tests",
@@ -31,7 +30,6 @@ export const SLOW_FILES: readonly string[] = [
   "cli/planted-secrets",
   "cli/commands/run",
   "deploy/publish",
-  "deprecated/job-runner",
   "docs/runtime-guide",
   "race/local/install/pod-folders",
   "library/client-node/unrecorded-writes",

@@ -19,15 +19,3 @@ go test "${flags[@]}" -vet=off -count=1 .
 go vet "${flags[@]}" ./...
 # With the same flags, the linter reuses what was compiled. Its configuration needs the Git history.
 GOFLAGS="-race '${flags[1]}'" "${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin/golangci-lint" run .
-
-# The Go programs of each release must still compile.
-frozen="$(mktemp -d)"
-trap 'rm -rf "$frozen"' EXIT
-for program in ../../test/released/*/programs/*.go.txt; do
-  [ -L "$program" ] && continue
-  cp "$program" "$frozen/main.go"
-  go vet "${flags[@]}" "$frozen/main.go" || {
-    echo "$program no longer compiles: restore the name or the type that it uses" >&2
-    exit 1
-  }
-done

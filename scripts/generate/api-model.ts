@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig, ExtractorLogLevel, type IConfigFile } from "@microsoft/api-extractor";
 
@@ -31,13 +31,9 @@ export interface ApiItem {
 }
 
 export interface ApiModel {
-  /** The declarations of all exports, including the deprecated ones. */
-  readonly report: string;
-  /** The exports and the types that they mention, without what is deprecated. */
+  /** The exports and the types that they mention. */
   readonly items: readonly ApiItem[];
 }
-
-const DEPRECATED_EXPORTS = /^export \* from "\.\/(?:library\/)?deprecated\b.*$/m;
 
 let models: ReadonlyMap<EntryPoint, ApiModel> | undefined;
 
@@ -53,34 +49,18 @@ function extractAll(): ReadonlyMap<EntryPoint, ApiModel> {
   try {
     const options = ["--project", "tsconfig.build.json", "--emitDeclarationOnly", "--outDir", folder];
     execFileSync(join(root, "node_modules/.bin/tsc"), options, { cwd: root, stdio: "inherit" });
-    return new Map(entryPoints.map((entry) => [entry, modelOf(folder, entry)]));
+    return new Map(entryPoints.map((entry) => [entry, extract(folder, entry)]));
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/** API Extractor does not see comments on export specifiers. So the items come from a second run without the deprecated exports. */
-function modelOf(folder: string, entry: EntryPoint): ApiModel {
-  const whole = extract(folder, entry);
-  const path = join(folder, entries[entry]);
-  const declarations = readFileSync(path, "utf8");
-  writeFileSync(path, declarations.replace(DEPRECATED_EXPORTS, ""));
-  const { items } = DEPRECATED_EXPORTS.test(declarations) ? extract(folder, entry) : whole;
-  return { report: whole.report, items: withoutDeprecated(items) };
-}
-
-function withoutDeprecated(items: readonly ApiItem[]): ApiItem[] {
-  return items
-    .filter(({ docComment = "" }) => !docComment.includes("@deprecated"))
-    .map((item) => (item.members ? { ...item, members: withoutDeprecated(item.members) } : item));
-}
-
 function extract(folder: string, entry: EntryPoint): ApiModel {
   const name = entry.replace("/", "-");
-  const paths = { entry: join(folder, entries[entry]), report: `${name}.api.md`, model: join(folder, `${name}.json`) };
+  const paths = { entry: join(folder, entries[entry]), model: join(folder, `${name}.json`) };
   const { succeeded } = Extractor.invoke(
     ExtractorConfig.prepare({
-      configObject: configuration(folder, paths),
+      configObject: configuration(paths),
       configObjectFullPath: undefined,
       packageJsonFullPath: join(root, "package.json"),
     }),
@@ -91,16 +71,15 @@ function extract(folder: string, entry: EntryPoint): ApiModel {
   );
   if (!succeeded) throw new Error(`cannot extract the public API of ${entry}`);
   const { members: [model] = [] } = JSON.parse(readFileSync(paths.model, "utf8")) as ApiItem;
-  return { report: readFileSync(join(folder, paths.report), "utf8"), items: model?.members ?? [] };
+  return { items: model?.members ?? [] };
 }
 
 interface Paths {
   readonly entry: string;
-  readonly report: string;
   readonly model: string;
 }
 
-function configuration(folder: string, { entry, report, model }: Paths): IConfigFile {
+function configuration({ entry, model }: Paths): IConfigFile {
   const compilerOptions = {
     target: "es2024",
     lib: ["es2024", "esnext.disposable"],
@@ -115,12 +94,7 @@ function configuration(folder: string, { entry, report, model }: Paths): IConfig
     projectFolder: root,
     mainEntryPointFilePath: entry,
     compiler: { overrideTsconfig: { compilerOptions, files: [entry] } },
-    apiReport: {
-      enabled: true,
-      reportFileName: report,
-      reportFolder: folder,
-      reportTempFolder: join(folder, "temp"),
-    },
+    apiReport: { enabled: false },
     docModel: { enabled: true, apiJsonFilePath: model, includeForgottenExports: true },
     dtsRollup: { enabled: false },
     tsdocMetadata: { enabled: false },
@@ -129,7 +103,7 @@ function configuration(folder: string, { entry, report, model }: Paths): IConfig
       // Doc comments are plain Markdown without release tags.
       tsdocMessageReporting: { default: { logLevel: ExtractorLogLevel.None } },
       extractorMessageReporting: {
-        default: { logLevel: ExtractorLogLevel.Warning, addToApiReportFile: true },
+        default: { logLevel: ExtractorLogLevel.Warning },
         "ae-missing-release-tag": { logLevel: ExtractorLogLevel.None },
         "ae-undocumented": { logLevel: ExtractorLogLevel.None },
         // Types that users never name are not exported.

@@ -76,7 +76,7 @@ const MIXIN_CONFIG = closed({
   selector: { type: "string" },
   "controller-selector": { type: "string" },
   "native-histograms": { type: "boolean" },
-  "unused-rules": { type: "boolean" },
+  ...retired("unused-rules"),
   "keep-firing-for": { type: "boolean" },
   "status-url": ADDRESS,
   "grafana-url": ADDRESS,
@@ -103,6 +103,11 @@ const SCHEMAS: Readonly<Record<string, object>> = {
   tolerations: ENTRIES,
 };
 
+/** Accepts keys that stored values may still have. No template reads them, and the sidecar drops them from its settings. */
+function retired(...keys: readonly string[]): object {
+  return Object.fromEntries(keys.map((key) => [key, { description: "No longer has an effect." }]));
+}
+
 /** Allows the keys of values.yaml with the types of their defaults. */
 function valuesSchema(): object {
   const flags = Object.values(runFlags as FlagTable).map(nameOf);
@@ -113,7 +118,7 @@ function valuesSchema(): object {
     ...closed({
       ...propertiesOf(parse(readFileSync(`${CHART}/values.yaml`, "utf8")) as object),
       mode: { enum: ["cluster", "namespace", "sidecar"] },
-      config: closed({ ...config, "metrics-secure": { type: "boolean" } }),
+      config: closed({ ...config, ...retired("concurrency", "feature-gates"), "metrics-secure": { type: "boolean" } }),
       files: { ...open, additionalProperties: TEXT, properties: { "config.yaml": false, patch: false } },
       resources: closed({ requests: open, limits: open }),
       securityContext: open,

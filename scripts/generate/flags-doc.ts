@@ -81,7 +81,7 @@ These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` a
 function rowsOf(entries: readonly Entry[]): readonly Row[] {
   const rows = new Map<string, Row>();
   for (const { name, flags } of entries) {
-    for (const flag of Object.values(flags).filter(({ hidden }) => !hidden)) {
+    for (const flag of Object.values(flags)) {
       const cells = cellsOf(flag);
       const row = rows.get(cells) ?? { name: nameOf(flag), topic: flag.group ?? OTHER, cells, commands: [] };
       row.commands.push(name);
@@ -97,7 +97,7 @@ function cellsOf(flag: Flag<unknown>): string {
   const withoutVariable = flag.only === "file" ? "only in the file" : "";
   const isRepeatable = flag.repeatable === true && !flag.help.endsWith("repeatable");
   return [
-    flag.withoutFlag ? "only as a variable" : `\`${usage}\``,
+    `\`${usage}\``,
     variable === undefined ? withoutVariable : `\`${variable}\``,
     flag.defaultHelp === undefined && defaultOf(flag) !== "" ? `\`${defaultOf(flag)}\`` : defaultOf(flag),
     isRepeatable ? `${flag.help}; repeatable` : flag.help,

@@ -15,7 +15,7 @@ export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
 
 /** Metric: the state of a cache according to its own program, in TypeScript or Go. */
 export const OWN_STATE: string = ownCacheState.name;
-/** Metric: the state and reason of each cache that isn't ok. Libraries up to 0.6.0 don't export it. */
+/** Metric: the state and reason of each cache that isn't ok. */
 export const STALE_INFO: string = ownCacheStaleInfo.name;
 /** Metric: how long a cache has been missing one of its own program's writes, which is a lower bound on its lag. */
 export const MISSING_WRITE: string = cacheMissingWrite.name;
@@ -23,10 +23,10 @@ export const MISSING_WRITE: string = cacheMissingWrite.name;
 export const LATE_WRITE: string = cacheLateWrite.name;
 
 /**
- * Keeps the series in `waits` only where they are the sole sign of lag: with libraries up to 0.3.0, and with
- * client-node informers, which may never receive a new object. A wait isn't a bound on the lag, because when in doubt,
- * a key waits for the next bookmark. We recognize a later library by its scopes, which it exports from the start, or by
- * its late writes, which it exports from the first write.
+ * Keeps the series in `waits` only where they are the sole sign of lag: with client-node informers, which may never
+ * receive a new object. A wait isn't a bound on the lag, because when in doubt, a key waits for the next bookmark. We
+ * recognize a program with our own caches by its scopes, which it exports from the start, or by its late writes, which
+ * it exports from the first write.
  */
 export function withoutLateWrites(waits: string, matchers: string = ""): string {
   const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");

@@ -17,7 +17,7 @@ export { containerConfig } from "./starting/container-config.ts";
 export { noAnswer, writeLoop } from "./controller-checks.ts";
 export { crashLoop } from "./running/crash-loop.ts";
 export { type Check, type CheckInfo, renderCheckInfo, type CheckStage } from "./definition.ts";
-export { renamedCheck } from "./deprecated.ts";
+export { renamedCheck } from "./renamed-ids.ts";
 export { imagePull } from "./starting/image-pull.ts";
 export { initContainer } from "./starting/init-container.ts";
 export { INFO_AFTER_MS, jobFailed } from "./ending/job-failed.ts";

@@ -5,7 +5,7 @@
 import { bareValue, oneLine, parseTime } from "../library/base/index.ts";
 import type { DeepReadonly, Job, KubeObject } from "../library/kube/index.ts";
 import { annotationNames, type ClusterView, cronJobOf, findAnnotation } from "../cluster/objects/index.ts";
-import { renamedCheck } from "./deprecated.ts";
+import { renamedCheck } from "./renamed-ids.ts";
 import { allChecks } from "./order.ts";
 
 const SILENCE_ENTRY = /^([\w-]+)\s*=(.*)$/;
@@ -28,7 +28,7 @@ export interface Silence {
   readonly untilMs: number | undefined;
   /** One sentence per invalid entry. */
   readonly mistakes: readonly string[];
-  /** One sentence per entry that silences the check with a deprecated id. */
+  /** One sentence per entry that silences the check with an old id. */
   readonly remarks: readonly string[];
 }
 
@@ -48,8 +48,7 @@ export function silenceOf(object: DeepReadonly<KubeObject>, checkId: string, now
       mistakes.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
     } else if (covers(id, checkId) && end > now) {
       untilMs = Math.max(end, untilMs ?? 0);
-      if (id !== typed)
-        remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
+      if (id !== typed) remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is now called ${id}`);
     }
   }
   return { untilMs, mistakes, remarks };

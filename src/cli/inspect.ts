@@ -1,13 +1,13 @@
 // Decides what `controllers` reads beyond the API, and says what it could not read.
 import type { InspectOptions } from "../reports/index.ts";
-import { type ProgramMetrics, readProgramMetrics } from "../controllers/index.ts";
+import { type ControllersReport, type ProgramMetrics, readProgramMetrics } from "../controllers/index.ts";
 import { WHY_NO_LOG } from "../cluster/findings/index.ts";
 import { messageOf, oneLine, pluralize, StalewatchError } from "../library/base/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { UsageError } from "./errors.ts";
 import type { PrometheusSettings } from "./flags/prometheus.ts";
 import { type LogSettings, logsTimeoutOf, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
-import { selectControllers, type ShownReport } from "./named-controller.ts";
+import { selectControllers } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
 
@@ -62,11 +62,11 @@ async function readMetrics(
  * `hasLines` is set, and its row has a finding or a quoted line, or is `named`.
  */
 export function showingLogs(
-  report: ShownReport,
+  report: ControllersReport,
   hasLines: boolean,
   terminal: Terminal,
   named: readonly string[] = [],
-): ShownReport {
+): ControllersReport {
   for (const [noLog, [first, ...others]] of Map.groupBy(report.controllers, (controller) => controller.noLog)) {
     const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
     if (noLog !== undefined && first)

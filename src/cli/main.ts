@@ -2,10 +2,8 @@ import { Command as Parser, CommanderError, type Option } from "commander";
 import { oneLine } from "../library/base/index.ts";
 import { isSecretFlag, withCommandFirst, withLongFlags } from "./arguments.ts";
 import type { Command, CommandEntry } from "./commands/definition.ts";
-import { deprecatedKeysOf } from "./deprecated.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
-import { type Alias, aliasesOf } from "./flags/aliases.ts";
-import { declareFlags, nameOf } from "./flags/definition.ts";
+import { declareFlags } from "./flags/definition.ts";
 import { readSettings } from "./flags/settings.ts";
 import { note, systemTerminal, type Terminal, warn } from "./terminal.ts";
 
@@ -117,17 +115,15 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
   const selected = args[0] === "help" ? args[1] : args[0];
   const program = programOf(terminal);
   let exitCode: number = EXIT.success;
-  let aliases: readonly Alias[] = [];
   const entry = commands.find(({ name }) => name === selected);
   const parser = program.commands.find((other) => other.name() === selected);
   if (entry && parser) {
     const command = (await entry.load()).command as AnyCommand;
-    aliases = aliasesOf(entry.name, command.flags);
-    declare(parser, command, aliases);
+    declare(parser, command);
     args = withLongFlags(args, command.flags);
     parser.action(async () => {
       if (parser.args.length > 0 && args.some((word) => /^--token=bearer$/i.test(word))) throw strayCredential();
-      const settings = await settingsOf(command, parser, aliases, terminal);
+      const settings = await settingsOf(command, parser, terminal);
       const { args: allArguments } = parser;
       const afterDashes = args.includes("--") ? args.slice(args.indexOf("--") + 1) : undefined;
       const context = { terminal, commands, argument: allArguments[0], allArguments, afterDashes, signal };
@@ -141,7 +137,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     if (error.exitCode === 0) return EXIT.success;
     if (args.length > 1 && selected?.startsWith("-")) throw new UsageError("no command", "see stalewatch --help");
     if (error.code === "commander.excessArguments" && args.some(isSecretFlag)) throw strayCredential();
-    throw usageError(error, program, selected, aliases, terminal);
+    throw usageError(error, program, selected, terminal);
   }
   return exitCode;
 }
@@ -167,20 +163,13 @@ function strayCredential(): UsageError {
 }
 
 /** Reads the settings of a command, and prints each remark about them once. */
-async function settingsOf(
-  command: AnyCommand,
-  parser: Parser,
-  aliases: readonly Alias[],
-  terminal: Terminal,
-): Promise<Record<string, never>> {
+async function settingsOf(command: AnyCommand, parser: Parser, terminal: Terminal): Promise<Record<string, never>> {
   const { flags, fileFlags } = command;
   const [notes, warnings] = [new Set<string>(), new Set<string>()];
   const settings = await readSettings(flags, {
     options: parser.opts(),
     env: terminal.env,
     fileFlags,
-    aliases,
-    deprecatedKeys: deprecatedKeysOf(parser.name()),
     remarks: { note: (message) => notes.add(message), warn: (message) => warnings.add(message) },
   });
   const log = command.openLog?.(settings, terminal);
@@ -195,11 +184,10 @@ async function settingsOf(
   return settings;
 }
 
-function declare(parser: Parser, { flags, argument, usage, examples }: AnyCommand, aliases: readonly Alias[]): void {
+function declare(parser: Parser, { flags, argument, usage, examples }: AnyCommand): void {
   if (argument) parser.argument(...argument);
   parser.usage(usage ?? `${argument ? `${argument[0].replace(/^<(.*)>$/, "$1")} ` : ""}[flags]`);
   declareFlags(parser, flags);
-  declareFlags(parser, Object.fromEntries(aliases.map(({ flag }) => [nameOf(flag), flag])));
   const title = examples.length === 1 ? "Example" : "Examples";
   parser.addHelpText("after", `\n${title}:\n${examples.map((example) => `  ${example}`).join("\n")}`);
 }
@@ -228,12 +216,11 @@ function usageError(
   error: CommanderError,
   program: Parser,
   selected: string | undefined,
-  aliases: readonly Alias[],
   { env }: Terminal,
 ): UsageError {
   const parser = program.commands.find((other) => other.name() === selected);
   const help = `see stalewatch ${parser ? `${parser.name()} ` : ""}--help`;
-  if (error.code === "commander.unknownOption") return unknownFlag(error, parser ?? program, aliases, help);
+  if (error.code === "commander.unknownOption") return unknownFlag(error, parser ?? program, help);
   if (!parser && selected !== undefined && !selected.startsWith("-")) {
     return unknownName(
       "unknown command",
@@ -254,19 +241,9 @@ function usageError(
   return new UsageError(oneLine(reworded(error.message)), help);
 }
 
-function unknownFlag(
-  { message }: CommanderError,
-  { options }: Parser,
-  aliases: readonly Alias[],
-  help: string,
-): UsageError {
+function unknownFlag({ message }: CommanderError, { options }: Parser, help: string): UsageError {
   const typed = /'([^'=]*)/.exec(message)?.[1] ?? "";
-  const alias = aliases.find(({ flag }) => `--${nameOf(flag)}` === typed);
-  if (alias) {
-    const remedy = "current" in alias ? `use --${nameOf(alias.current)}` : alias.ignoredBecause;
-    return new UsageError(`unknown flag ${typed}`, remedy);
-  }
-  const flags = options.filter(({ hidden }) => !hidden).map((option: Option) => option.long ?? "");
+  const flags = options.map((option: Option) => option.long ?? "");
   return unknownName("unknown flag", typed, [...flags, "--help"], help);
 }
 

@@ -9,16 +9,7 @@ import { looksLikeDump } from "./read-files.ts";
 // Interprets the argument of `stalewatch controllers NAME`.
 //
 // The user may know a controller by any of several names, so we try them in order: a controller or program, an alias
-// such as its Deployment, a resource type, and finally a namespace or API group. We filter a complete report instead of
-// sending the name along, so this works with sidecars of any version.
-
-type Lacking<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
-
-/** A sidecar of an earlier release sends no evidence, and does not say which types it has checked. */
-export type ShownController = Lacking<ControllerView, "evidence" | "aliases" | "workload">;
-export type ShownReport = Omit<Lacking<ControllersReport, "checked" | "unchecked">, "controllers"> & {
-  readonly controllers: readonly ShownController[];
-};
+// such as its Deployment, a resource type, and finally a namespace or API group.
 
 /** Tells which `unread` entries are a type outside the core group, or an API version. */
 const TYPE_OR_VERSION = /^\S+[./]\S+$/;
@@ -32,7 +23,7 @@ export function controllerNameOf(argument: string): string {
 }
 
 /** Keeps the matching controllers, and only the coverage and warnings that concern them. */
-export function selectControllers(report: ShownReport, name: string): ShownReport {
+export function selectControllers(report: ControllersReport, name: string): ControllersReport {
   const { controllers, types } = lookUp(report, name);
   const groups = new Set([...types].map((type) => splitType(type).group));
   const known = new Set(typesOf(report));
@@ -46,8 +37,8 @@ export function selectControllers(report: ShownReport, name: string): ShownRepor
   return {
     ...report,
     controllers,
-    ...(report.checked && { checked: report.checked.filter((type) => types.has(type)) }),
-    ...(report.unchecked && { unchecked: report.unchecked.filter(({ type }) => types.has(type)) }),
+    checked: report.checked.filter((type) => types.has(type)),
+    unchecked: report.unchecked.filter(({ type }) => types.has(type)),
     notes: report.notes.filter(
       (line) => !foreign.some(({ message, firstProblem = message }) => line.includes(firstProblem)),
     ),
@@ -56,7 +47,7 @@ export function selectControllers(report: ShownReport, name: string): ShownRepor
 }
 
 /** Throws `CONTROLLER_NOT_FOUND`, because a report without rows would look like a healthy controller. */
-export function requireController(report: ShownReport, name: string, namespaces: readonly string[]): void {
+export function requireController(report: ControllersReport, name: string, namespaces: readonly string[]): void {
   const { controllers, types } = lookUp(report, name);
   if (controllers.length + types.size > 0) return;
   const names = [
@@ -75,11 +66,11 @@ export function requireController(report: ShownReport, name: string, namespaces:
 }
 
 function lookUp(
-  report: ShownReport,
+  report: ControllersReport,
   name: string,
-): { readonly controllers: readonly ShownController[]; readonly types: ReadonlySet<string> } {
+): { readonly controllers: readonly ControllerView[]; readonly types: ReadonlySet<string> } {
   const byName = report.controllers.filter((controller) => [controller.name, controller.program].includes(name));
-  const named = byName.length > 0 ? byName : report.controllers.filter(({ aliases }) => aliases?.includes(name));
+  const named = byName.length > 0 ? byName : report.controllers.filter(({ aliases }) => aliases.includes(name));
   if (named.length > 0) return { controllers: named, types: new Set(named.flatMap((one) => one.resources)) };
   const byType = typesOf(report).filter((type) => isNameOf(type, name));
   const isWide = byType.length === 0;
@@ -91,7 +82,7 @@ function lookUp(
 }
 
 /** Returns the workload's namespace, and its NAMESPACE/NAME. */
-function placesOf({ workload }: ShownController): readonly string[] {
+function placesOf({ workload }: ControllerView): readonly string[] {
   return workload ? [workload.namespace, `${workload.namespace}/${workload.name}`] : [];
 }
 
@@ -101,7 +92,7 @@ function isInGroup(type: string, name: string): boolean {
   return group === name || (name.includes(".") && group.endsWith(`.${name}`));
 }
 
-function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownReport): readonly string[] {
+function typesOf({ controllers, checked, unchecked, unread }: ControllersReport): readonly string[] {
   return [
     ...controllers.flatMap((controller) => controller.resources),
     ...checked,

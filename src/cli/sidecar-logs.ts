@@ -3,21 +3,20 @@
 // The sidecar may not be allowed to read a controller's log. With `--logs`, we then query the cluster directly, and
 // merge the two reports row by row. If that fails, the user still gets the sidecar's report.
 import { isDeepStrictEqual } from "node:util";
-import { CONTROLLER_STATUSES, hasProblem } from "../controllers/index.ts";
+import { type ControllersReport, type ControllerView, CONTROLLER_STATUSES, hasProblem } from "../controllers/index.ts";
 import { messageOf, omitUndefined, StalewatchError } from "../library/base/index.ts";
 import { showingLogs } from "./inspect.ts";
 import { type LogSettings, wantsLogs } from "./logs.ts";
-import type { ShownReport, ShownController } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
 
 /** Calls `askCluster` only with an explicit `--logs`, and only if the sidecar's report is missing a log. */
 export async function withLogsOfUser(
-  report: ShownReport,
-  askCluster: () => Promise<ShownReport>,
+  report: ControllersReport,
+  askCluster: () => Promise<ControllersReport>,
   settings: QuestionSettings & LogSettings,
   terminal: Terminal,
-): Promise<ShownReport> {
+): Promise<ControllersReport> {
   if (!wantsLogs(settings, terminal)) return { ...report, controllers: report.controllers.map(withoutLog) };
   if (!settings.logs || !report.controllers.some(lacksLog)) return showingLogs(report, false, terminal);
   note(terminal, "the sidecar has not read all logs: fetching them with your current kubeconfig context");
@@ -32,11 +31,11 @@ export async function withLogsOfUser(
   }
 }
 
-function lacksLog({ workload, log }: ShownController): boolean {
+function lacksLog({ workload, log }: ControllerView): boolean {
   return Boolean(workload) && log === undefined;
 }
 
-function withoutLog(row: ShownController): ShownController {
+function withoutLog(row: ControllerView): ControllerView {
   const { log, ...rest } = row;
   return log?.line && row.finding ? { ...rest, why: row.finding.message } : rest;
 }
@@ -44,7 +43,7 @@ function withoutLog(row: ShownController): ShownController {
 /**
  * Keeps the sidecar's row, because the sidecar has watched for longer, unless the log reveals the cause of a problem.
  */
-function mergeRow(row: ShownController, own: readonly ShownController[]): ShownController {
+function mergeRow(row: ControllerView, own: readonly ControllerView[]): ControllerView {
   const same = own.find(({ name, workload }) => name === row.name && isDeepStrictEqual(workload, row.workload));
   if (!same) return row;
   if (!same.log) return { ...row, ...omitUndefined({ noLog: same.noLog }) };
@@ -53,6 +52,6 @@ function mergeRow(row: ShownController, own: readonly ShownController[]): ShownC
   return { ...rest, log: same.log };
 }
 
-function rankOf({ status }: ShownController): number {
+function rankOf({ status }: ControllerView): number {
   return CONTROLLER_STATUSES.indexOf(status);
 }

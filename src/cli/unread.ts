@@ -1,5 +1,4 @@
-// Tells the user what a report couldn't read, so that a partial result doesn't pass for an all-clear. Older sidecars
-// don't report their gaps, so for those we infer them from the notes and the counts.
+// Tells the user what a report couldn't read, so that a partial result doesn't pass for an all-clear.
 import { oneLine } from "../library/base/index.ts";
 import type { JobsReport } from "../jobs/index.ts";
 import { type Unread, unreadIn, UnreadParts } from "../cluster/sources/index.ts";
@@ -35,35 +34,16 @@ export function notRead(unread: readonly Unread[]): string {
   return (parts.size === 0 ? "" : ` Not read: ${oneLine([...parts].join(", "))}.`) + time;
 }
 
-/** A report of a sidecar, which may be too old to know `unread`. */
-export type SidecarReport<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
-
 /**
  * Returns what a sidecar hasn't read in these namespaces. An empty list stands for all the namespaces that it watches.
  */
 export function unreadBySidecar(
-  { notes, unread, namespaces: watched }: SidecarReport<Pick<JobsReport, "notes" | "unread" | "namespaces">>,
+  { unread, namespaces: watched }: Pick<JobsReport, "unread" | "namespaces">,
   namespaces: readonly string[],
 ): readonly Unread[] {
   const more = new UnreadParts();
-  // A sidecar of release 1b75fa5 has no `unread`. Only the text of its notes names the types that it cannot list.
-  for (const line of unread ? [] : notes) {
-    const [, resource, group = ""] = /^cannot list ([^.\s]+)\.v[^.:\s]+(?:\.(\S+))?: /.exec(line) ?? [];
-    if (resource !== undefined) more.addType({ group, resource }, undefined, line);
-  }
   for (const namespace of namespaces.filter((name) => watched?.includes(name) === false)) {
     more.addType(resources.jobs, namespace, `the sidecar does not watch namespace ${namespace}: omit --sidecar`);
   }
-  return unreadIn([...(unread ?? []), ...more.list()], namespaces);
-}
-
-/** An older sidecar counts Jobs as healthy although it could not evaluate them. */
-export function countsBySidecar(
-  { healthy, counts }: Pick<JobsReport, "healthy" | "counts">,
-  unread: readonly Unread[],
-): Pick<JobsReport, "healthy" | "counts"> {
-  if (counts.unknown !== undefined) return { healthy, counts };
-  if (!unread.some(({ what }) => what === resources.pods.resource))
-    return { healthy, counts: { ...counts, unknown: 0 } };
-  return { healthy: 0, counts: { ...counts, running: 0, succeeded: 0, unknown: healthy } };
+  return unreadIn([...unread, ...more.list()], namespaces);
 }

@@ -41,7 +41,7 @@ function perMinute(result: string): PanelQuery {
   return { name: `${result}/min`, expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})` };
 }
 
-const NO_JOBS = "No Jobs, or no sidecar (0.6.0 or newer)";
+const NO_JOBS = "No Jobs, or no sidecar";
 
 /** The sidecar remembers this many runs of a CronJob. */
 const MAX_STREAK = 10;
@@ -180,7 +180,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Unfinished Jobs",
-      description: "Jobs that are running or stuck, excluding suspended ones. Needs sidecar 0.6.0 or newer.",
+      description: "Jobs that are running or stuck, excluding suspended ones.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `sum(${RUNNING})` }],
@@ -188,7 +188,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Succeeded in 1 hour",
-      description: "Jobs that succeeded in the last hour. Needs sidecar 0.6.0 or newer.",
+      description: "Jobs that succeeded in the last hour.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `round(sum(${finished("increase", "succeeded", "1h")}))` }],

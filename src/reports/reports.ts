@@ -128,8 +128,7 @@ export class Features implements ReportsWithLogs {
 
   /**
    * Returns the findings about objects, each linked to its root cause, which may be the API server or a controller.
-   * Metrics don't use these links and carry only causes among objects, because an earlier release's alert rules would
-   * otherwise raise no alert at all.
+   * Metrics don't use these links and carry only causes among objects.
    */
   findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
     const server = this.#server();

@@ -30,13 +30,10 @@ export interface MonitorOptions
 }
 
 /** Values of unset options, here and on the command line. */
-export const defaults: Readonly<
-  Record<"syncPeriodMs" | "lagBudgetMs" | "targetIntervalMs" | "concurrency" | "maxSeries", number>
-> = {
+export const defaults: Readonly<Record<"syncPeriodMs" | "lagBudgetMs" | "targetIntervalMs" | "maxSeries", number>> = {
   // As in controller-runtime. Requeues cover what changes with time.
   syncPeriodMs: 10 * 60 * 60_000,
   lagBudgetMs: LAG_BUDGET_MS,
   targetIntervalMs: 15_000,
-  concurrency: 2,
   maxSeries: 5_000,
 };

@@ -4,7 +4,7 @@ import { controllerStatus, type Undated } from "../library/status/index.ts";
 import { controllersState, MAX_CONTROLLER_OBJECTS } from "../controllers/index.ts";
 import { cronJobsState } from "../jobs/cronjobs/page/index.ts";
 import type { Finding } from "../cluster/findings/index.ts";
-import { CachedCounts, isNarrow, type JobsReport, type JobsQuery } from "../jobs/index.ts";
+import { CachedCounts, type JobsReport, type JobsQuery } from "../jobs/index.ts";
 import { type TargetsReport, targetView, type TargetView } from "../lag/targets/index.ts";
 import { targetsState } from "../lag/targets/page/index.ts";
 import type { ClusterMonitor } from "./monitor.ts";
@@ -18,9 +18,7 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsReport => {
-    // Without a selector or a name, this route ignores the namespaces, for compatibility.
-    const selected = isNarrow(query) ? query : { all: query.all === true };
-    const report = monitor.current().jobs(selected, counts);
+    const report = monitor.current().jobs(query, counts);
     return logs && query.logs ? { ...report, findings: withKeptLogs(report.findings), keepsLogs: true } : report;
   };
   return [

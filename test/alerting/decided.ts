@@ -30,8 +30,8 @@ function installations(all: readonly Series[]): Series[] {
 }
 
 /**
- * Adds the series with which a sidecar asks for the alerts of these findings. The findings stay, so that the
- * rules of earlier releases see the same scenario. test/jobs/alerts/workload-alerts.test.ts has the real decisions.
+ * Adds the series with which a sidecar asks for the alerts of these findings.
+ * test/jobs/alerts/workload-alerts.test.ts has the real decisions.
  */
 export function withDecisions(all: readonly Series[]): Series[] {
   const findings = all.filter(raisesAlert);
@@ -55,9 +55,4 @@ export function withDecisions(all: readonly Series[]): Series[] {
     ];
   });
   return [...all, ...since, ...texts, ...installations(all)];
-}
-
-/** Leaves what a sidecar up to 0.7.0 exports. */
-export function withoutDecisions(all: readonly Series[]): Series[] {
-  return all.filter(({ metric }) => !/^stalewatch_(?:finding_alert_|installed_)/.test(metric));
 }

@@ -86,11 +86,10 @@ export function firingMinutes(file: RuleFile, series: readonly Series[], minutes
   return Array.from(byLabels, ([labels, all]) => ({ labels: parseLabels(labels), minutes: new Set(all) }));
 }
 
-/** Leaves out the annotations, whose rendering would take most of the time, and the rules that no alert needs. */
+/** Leaves out the annotations, whose rendering would take most of the time. */
 function withoutTexts({ groups }: RuleFile): RuleFile {
-  const needed = groups.filter(({ name }) => !name.includes("unused-by-alerts"));
   return {
-    groups: needed.map(({ name, rules }) => ({ name, rules: rules.map((rule) => ({ ...rule, annotations: {} })) })),
+    groups: groups.map(({ name, rules }) => ({ name, rules: rules.map((rule) => ({ ...rule, annotations: {} })) })),
   };
 }
 

@@ -261,16 +261,6 @@ describe("kubectl's habits", () => {
   });
 
   it.each([
-    ["jobs export", "a Job by its name"],
-    ["jobs -l a", "by labels"],
-    ["cronjobs -l a", "by labels"],
-  ])("rejects %s if the sidecar ignores it", async (line, what) => {
-    const url = await serve((_, response) => response.end('{"findings":[],"cronJobs":[]}'));
-    const err = `error: the sidecar cannot select ${what}: upgrade it, or omit --sidecar\n`;
-    expect(await run(`${line} --sidecar ${url}`)).toEqual({ code: 1, out: "", err });
-  });
-
-  it.each([
     ["jobs -l a=(", 'invalid --selector "a=(": write it as'],
     ["jobs export -l a", "--selector cannot be used with a name"],
     ["jobs shop/cronjob/a", '"shop/cronjob/a" is not the name of a Job'],

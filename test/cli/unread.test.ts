@@ -183,18 +183,6 @@ describe("what a sidecar has not read", () => {
     expect((await jobs(...argv, "default")).code).toBe(0);
     expect(await jobs(...argv, "shop")).toMatchObject({ code: 1, out: `${UNKNOWN}. Not read: jobs.batch.\n` });
   });
-
-  it.each([
-    [[], 0, HEALTHY],
-    [["cannot list pods.v1: forbidden"], 1, `${UNKNOWN}: 2 of 2 Jobs unknown. Not read: pods.`],
-    [["cannot list cronjobs.v1.batch: forbidden"], 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: cronjobs.batch.`],
-    [["cannot list leases.v1.coordination.k8s.io: no"], 0, `${HEALTHY} Not read: leases.coordination.k8s.io.`],
-  ])("an older sidecar with the notes %j", async (notes, code, summary) => {
-    const counts = { running: 1, succeeded: 1, failed: 0, stuck: 0, queued: 0 };
-    const url = await serveJson(() => ({ objects: { jobs: 2 }, healthy: 2, counts, findings: [], groups: [], notes }));
-    const err = notes.map((note) => `warning: ${note}\n`).join("");
-    expect(await jobs("--sidecar", url)).toEqual({ code, out: `${summary}\n`, err });
-  });
 });
 
 describe("a part with several problems", () => {

@@ -248,8 +248,6 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
     ["the program says never_synced", own("never_synced"), ["Not synced | runner | jobs | –"]],
     ["the program says ok", own("ok"), []],
     ["the program says ok, and a key waits for a bookmark", [...own("ok"), ...writes(0, 0)], []],
-    ["the library 0.5.0 has a late write", writes(31, 31), ["Lagging | runner | jobs | 31"]],
-    ["the library 0.5.0 has no late write", writes(30, 0), []],
     [
       "the sidecar reports the same type under another name",
       [...lagging, ...measured("other-name", "stalled", 44)],

@@ -20,13 +20,16 @@ function ago(seconds: number): number {
   return NOW * 60 - seconds;
 }
 
-/** Returns the series of a sidecar of 0.5.0 about one Job. */
+/** Returns the series about one Job. Only a root cause gets an alert. */
 function finding(state: "stuck" | "failed", name: string, age: number, message: string, more: Labels = {}): Series[] {
   const check = state === "failed" ? "job-failed" : "image-pull";
   const { severity = "warning", caused_by = "", ...own } = more;
   const labels = { check, namespace: "shop", owner_kind: "Job", owner_name: name, resource: "jobs", name, ...own };
   const since = steady(`${state}_since_timestamp_seconds`, { ...labels, severity, caused_by }, ago(age));
-  return message === "" ? [since] : [since, steady("finding_info", { ...labels, message }, 1)];
+  if (caused_by !== "") return [since];
+  const alert = { ...labels, alert: state === "failed" ? "StalewatchJobFailed" : "StalewatchJobStuck" };
+  const texts = message === "" ? [] : [steady("finding_alert_info", { ...alert, message }, 1)];
+  return [since, steady("finding_alert_since_timestamp_seconds", { ...alert, severity }, ago(age)), ...texts];
 }
 
 function cronJob(name: string, state: string, failures: number): Series[] {
@@ -114,7 +117,11 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
         steady("finding_alert_info", { ...labels, message: `about ${work_name}` }, 1),
       ];
     };
-    const quiet = [SIDECAR, steady("installed_timestamp_seconds", {}, 0), ...finding("failed", "sync", 60, "Error")];
+    const quiet = [
+      SIDECAR,
+      steady("installed_timestamp_seconds", {}, 0),
+      ...finding("failed", "sync", 60, "Error").slice(0, 1),
+    ];
     const alerts = [
       ...alert("wiki", "job-failed", "StalewatchJobFailed"),
       ...alert("mail", "image-pull", "StalewatchJobStuck"),

@@ -1,6 +1,4 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { nameOf } from "../../src/cli/flags/definition.ts";
-import { runFlags } from "../../src/cli/flags/run.ts";
 import { main } from "../../src/cli/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { codeBlocks, codeSpans, documents, read } from "./markdown.ts";
@@ -69,9 +67,7 @@ describe("commands in the docs", () => {
     foreign.push("--master"); // of operators
     foreign.push("--beside"); // of the benchmarks
     foreign.push("--drift-default-interval"); // of examples/job-runner
-    // The changelog announces that a flag has left the help.
-    const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
-    const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());
+    const known = new Set([...flags.values(), foreign].flat());
     // These tables list the flags of other programs.
     const text = read(document).replace(/^#+ (?:Well-known controllers|Watched namespaces)\n[^|#]*(\|.*\n)+/m, "");
     // The first column of the upgrade steps names old flags.

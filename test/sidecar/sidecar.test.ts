@@ -355,11 +355,6 @@ describe("bad input", () => {
   it.each([
     [{ metricsBindAddress: ":0", metricsCertDir: "/missing" }, "BAD_CERTIFICATE", /^--metrics-cert-dir: .*tls\.crt/],
     [{ healthProbeBindAddress: "8081" }, "BAD_ADDRESS", /^--health-probe-bind-address: invalid address "8081"/],
-    [
-      { featureGates: "StaleControllerConsistencyJobs=false" },
-      "BAD_FEATURE_GATE",
-      /did you mean StaleControllerConsistencyJob\?$/,
-    ],
   ])("%j is rejected before anything is served", async (more, code, message) => {
     const sidecar = new Sidecar(optionsFor(cluster, more).options);
     const failed = sidecar.run({ signal: new AbortController().signal });

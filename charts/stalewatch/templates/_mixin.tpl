@@ -55,7 +55,6 @@
 {{- $sustained := dict "cluster:stalewatch_internal_sustained_outage:timestamp" "StalewatchApiServerUnreachable" "cluster:stalewatch_internal_sustained_lag:group" "StalewatchApiServerStale" }}
 {{- $groups := list }}
 {{- range $group := $file.groups }}
-  {{- if and (hasPrefix "stalewatch.unused-by-alerts." $group.name) (not (dig "unused-rules" true $config)) }}{{ continue }}{{ end }}
   {{- $rules := list }}
   {{- range $rule := $group.rules }}
     {{- /* An alert that notifies nobody must not hold back its symptoms. */}}

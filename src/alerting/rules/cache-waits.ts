@@ -92,8 +92,8 @@ ${skippedShare("3m", 0)}`,
     [USUAL_SHARE]: `# The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag instead.
 ${skippedShare("15m", 10)}
 unless on (${IN_PROCESS}) ${last(LONGEST_WAIT)}`,
-    [LATE_CACHES]: promql`# The caches that get their program's own writes over ${BUDGET_SECONDS} s late, according to a Stalewatch library. Libraries up to
-# 0.3.0 and client-node informers don't always measure that, so there a wait of that length counts instead.
+    [LATE_CACHES]: promql`# The caches that get their program's own writes over ${BUDGET_SECONDS} s late, according to a Stalewatch library.
+# client-node informers don't always measure that, so there a wait of that length counts instead.
 ${last(LATE_WRITE)} > ${BUDGET_SECONDS}
 or ${withoutLateWrites(LONG_WAITS).replaceAll(" unless", "\n  unless")}`,
   },

@@ -43,8 +43,7 @@ function unlessExcused(threshold: number, missingSeconds: number): string {
 }
 
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
-  // With the default `for`, this outlasts an API server restart, and the time for which libraries up to 0.6.0 keep
-  // reporting the state after a fix.
+  // With the default `for`, this outlasts an API server restart.
   const range = hasOwnFor ? "270s" : "510s";
   // This resolves the alert soon after a fix. We omit it with a custom `for`, which it could keep restarting.
   const stillSilent = hasOwnFor ? "" : `\n      and increase(${SILENT_WATCHES}[5m]) > 0`;

@@ -38,12 +38,6 @@ export async function querySidecar<T>(
   }
 }
 
-/** Throws `SIDECAR_RESPONSE` unless the response shows that the sidecar has applied a part of the query, which older ones ignore. */
-export function requireApplied(echo: unknown, what: string): void {
-  if (echo !== undefined) return;
-  throw new StalewatchError("SIDECAR_RESPONSE", `the sidecar cannot select ${what}`, "upgrade it, or omit --sidecar");
-}
-
 function statusError(url: URL, status: number, text: string): StalewatchError {
   if (status !== 404 || !text.includes('"NOT_FOUND"'))
     return invalidResponse(url, `status ${status}: ${oneLine(text.slice(0, 200))}`);

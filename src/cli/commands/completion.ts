@@ -46,7 +46,7 @@ export const command: Command<object> = {
 
 async function wordsOf({ name, load }: CommandEntry): Promise<Words> {
   const { flags } = (await load()).command as { flags: FlagTable };
-  const offered = Object.values(flags).filter(({ only, hidden }) => only !== "file" && !hidden);
+  const offered = Object.values(flags).filter(({ only }) => only !== "file");
   return {
     name,
     flags: [...offered.map(nameOf), "help"],

@@ -1,6 +1,6 @@
 // The `controllers` command. It describes its question to ../run-question.ts, which answers it from the cluster, from
 // files or from a sidecar. A name selects from the finished report, and switches from the list to the detailed view.
-import { hasProblem } from "../../controllers/index.ts";
+import { type ControllersReport, type ControllerView, hasProblem } from "../../controllers/index.ts";
 import type { Profile } from "../../cluster/profiles/index.ts";
 import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
@@ -21,7 +21,7 @@ import { thresholdsFlag } from "../flags/thresholds.ts";
 import { inspectOptionsOf, showingLogs } from "../inspect.ts";
 import { listingFlags } from "../listing.ts";
 import { type LogSettings, logsFlags, NO_LOGS_IN_FILES } from "../logs.ts";
-import { controllerNameOf, requireController, selectControllers, type ShownReport } from "../named-controller.ts";
+import { controllerNameOf, requireController, selectControllers } from "../named-controller.ts";
 import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
@@ -85,7 +85,7 @@ export const command: Command<ControllersSettings> = {
     }
     if (selector !== undefined)
       note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");
-    const question: Question<ShownReport> = {
+    const question: Question<ControllersReport> = {
       feature: "controllers",
       types: USUAL_TYPES,
       isPartial: true,
@@ -110,7 +110,7 @@ export const command: Command<ControllersSettings> = {
   },
 };
 
-function chooseExitCode(report: ShownReport, settings: ControllersSettings, name: string | undefined): number {
+function chooseExitCode(report: ControllersReport, settings: ControllersSettings, name: string | undefined): number {
   if (report.controllers.some(hasProblem)) return EXIT.found;
   // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
   if (name !== undefined && (report.checked ?? report.controllers).length === 0) return EXIT.failure;
@@ -124,18 +124,18 @@ function chooseExitCode(report: ShownReport, settings: ControllersSettings, name
  * Drops the rows whose type is reported as unchecked. They're still printed, but their `unknown` status shouldn't fail
  * --exit-code.
  */
-function withoutUnchecked(report: ShownReport): ShownReport {
-  const reasons = new Map(report.unchecked?.map(({ type, reason }) => [type, reason]));
-  const isUnchecked = ({ resources: own, waiting }: ShownReport["controllers"][number]): boolean =>
+function withoutUnchecked(report: ControllersReport): ControllersReport {
+  const reasons = new Map(report.unchecked.map(({ type, reason }) => [type, reason]));
+  const isUnchecked = ({ resources: own, waiting }: ControllerView): boolean =>
     own.some((type) => reasons.get(type) === (waiting > 0 ? "no-times" : "unreadable"));
   return { ...report, controllers: report.controllers.filter((row) => !isUnchecked(row)) };
 }
 
-async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ShownReport> {
+async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ControllersReport> {
   const namespaces = namespacesOf(settings);
   const query = new URLSearchParams(namespaces.map((name): [string, string] => ["namespace", name])).toString();
   const path = query === "" ? "controllers" : `controllers?${query}`;
-  const report = await querySidecar<ShownReport>(path, "controllers", settings, signal);
+  const report = await querySidecar<ControllersReport>(path, "controllers", settings, signal);
   const unwatched = namespaces
     .filter((name) => report.namespaces?.includes(name) === false)
     .map((namespace) => {

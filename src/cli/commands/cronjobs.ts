@@ -5,8 +5,8 @@ import { clusterFlags, cronFlags, type CronSettings, namespacesOf, scopeFlags, s
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
 import { cronJobNameOf, notFound } from "../named-job.ts";
-import { querySidecar, requireApplied } from "../clients/sidecar.ts";
-import { type SidecarReport, unreadBySidecar } from "../unread.ts";
+import { querySidecar } from "../clients/sidecar.ts";
+import { unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
@@ -59,8 +59,7 @@ async function fromSidecar(settings: CronJobsSettings, { signal }: Context): Pro
   const { selector } = settings;
   const namespaces = namespacesOf(settings);
   const path = selector === undefined ? "cronjobs" : `cronjobs?selector=${encodeURIComponent(selector)}`;
-  const sent = await querySidecar<SidecarReport<CronJobsReport>>(path, "cronJobs", settings, signal);
-  if (selector !== undefined) requireApplied(sent.selector, "by labels");
+  const sent = await querySidecar<CronJobsReport>(path, "cronJobs", settings, signal);
   const cronJobs = sent.cronJobs.filter(({ namespace }) => isInNamespaces(namespaces, namespace));
   return { ...sent, cronJobs, unread: unreadBySidecar(sent, namespaces) };
 }

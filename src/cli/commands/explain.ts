@@ -3,7 +3,6 @@ import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../
 import { alerts as alertRules, ruleFile, TEST_ALERT } from "../../alerting/index.ts";
 import type { Command } from "./definition.ts";
 import { locationOf, readPackaged } from "./installation.ts";
-import { renamedAlert } from "../deprecated.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
 import { note } from "../terminal.ts";
@@ -21,8 +20,9 @@ export const command: Command<OutputSettings> = {
     "stalewatch explain StalewatchJobStuck",
   ],
   async run(settings, { terminal, argument: name }) {
-    const renamed = name === undefined ? undefined : (renamedCheck(name) ?? renamedAlert(name));
-    if (renamed !== undefined) note(terminal, `${name} is deprecated: use ${renamed}`);
+    // Old ids still appear in thresholds files and silence annotations.
+    const renamed = name === undefined ? undefined : renamedCheck(name);
+    if (renamed !== undefined) note(terminal, `${name} is now called ${renamed}`);
     const { result, text } = name === undefined ? listAll() : explain(renamed ?? name);
     await print(terminal, settings, result, () => text);
     return EXIT.success;

@@ -4,13 +4,8 @@
 // A bare name is ambiguous: `stalewatch jobs backup` may mean a Job or its owner, such as a CronJob. So there can be
 // two lookups, and the second only runs if the first finds nothing.
 import { omitUndefined, systemClock } from "../../library/base/index.ts";
-import { isNarrow, type JobsReport, type JobsQuery } from "../../jobs/index.ts";
-import {
-  type Finding,
-  groupByCause,
-  changesExitCode,
-  withoutTerminationMessage,
-} from "../../cluster/findings/index.ts";
+import { type JobsReport, type JobsQuery } from "../../jobs/index.ts";
+import { type Finding, changesExitCode, withoutTerminationMessage } from "../../cluster/findings/index.ts";
 import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -46,9 +41,9 @@ import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { ownerListing } from "../tables/owner.ts";
 import { podListing } from "../tables/pod.ts";
-import { querySidecar, requireApplied } from "../clients/sidecar.ts";
+import { querySidecar } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
-import { countsBySidecar, mayHideFindings, type SidecarReport, unreadBySidecar } from "../unread.ts";
+import { mayHideFindings, unreadBySidecar } from "../unread.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
 
@@ -132,7 +127,6 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
     },
     async askSidecar() {
       const asked = await fromSidecar({ ...request, ...first, logs }, context);
-      if (first.owner !== undefined) requireApplied(asked.owners, "by owner");
       const report =
         !second || isFound(asked)
           ? asked
@@ -183,10 +177,7 @@ function showingLogs(
   return withLinesOf(findings, isList && !logs ? 0 : MAX_PRINTED_LOGS);
 }
 
-/**
- * Uses the lookup by owner if it found an owner, or if only it has last events. An older sidecar can't select by owner,
- * so its report has no `owners`.
- */
+/** Uses the lookup by owner if it found an owner, or if only it has last events. */
 function preferOwner(byOwner: JobsReport, byName: JobsReport): JobsReport {
   return byOwner.owners?.length || (byOwner.lastEvents && !byName.lastEvents) ? byOwner : byName;
 }
@@ -210,33 +201,14 @@ function fromSidecar(settings: Request, context: Context): Promise<JobsReport> {
   return settings.exitCode ? askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal }) : ask();
 }
 
-/**
- * Queries the sidecar. An older one ignores selections that it doesn't know, so a name or a selector that it didn't
- * apply is an error, and we filter by namespace ourselves.
- */
-async function askSidecarOnce(settings: Request, { terminal, signal }: Context): Promise<JobsReport> {
-  const sent = await querySidecar<SidecarReport<JobsReport>>(pathOf(settings), "findings", settings, signal);
-  if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");
-  if (settings.selector !== undefined) requireApplied(sent.selector, "by labels");
-  const namespaces = namespacesOf(settings);
-  const unread = unreadBySidecar(sent, namespaces);
-  const report = { ...sent, ...countsBySidecar(sent, unread), unread };
-  if (namespaces.length === 0 || isNarrow(settings)) return report;
-  const { selector: applied, ...selected } = report;
-  if (applied !== undefined) return selected;
-  if (report.namespaces?.every((name) => namespaces.includes(name)) !== true) {
-    note(terminal, "the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar");
-  }
-  const findings = report.findings.filter(({ object }) => namespaces.includes(object.namespace));
-  const youngProblems = (report.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));
-  return { ...report, findings, ...(report.youngProblems && { youngProblems }), groups: groupByCause(findings) };
+async function askSidecarOnce(settings: Request, { signal }: Context): Promise<JobsReport> {
+  const sent = await querySidecar<JobsReport>(pathOf(settings), "findings", settings, signal);
+  return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
 }
 
 function pathOf(request: Request): string {
-  const { all, logs, name, owner } = request;
+  const { all, logs, selector, name, owner } = request;
   const namespaces = namespacesOf(request);
-  // The API applies namespaces only together with a name or a selector, and an empty selector matches everything.
-  const selector = isNarrow(request) || namespaces.length === 0 ? request.selector : "";
   const selection = new URLSearchParams(omitUndefined({ selector, name, owner }));
   for (const namespace of namespaces) selection.append("namespace", namespace);
   const query = [all ? "all" : "", logs ? "logs" : "", selection.toString()].filter(Boolean).join("&");

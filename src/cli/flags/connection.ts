@@ -5,7 +5,7 @@ export interface ConnectionSettings extends ConnectionOverrides {
   readonly verbosity?: number;
 }
 
-/** As in kubectl, they have no variables. STALEWATCH_SERVER is a deprecated name with another meaning. */
+/** As in kubectl, they have no variables. */
 const OPTIONS = { only: "flag", conflicts: ["sidecar"] } as const;
 
 /** Scripts pass empty values, which kubectl ignores. */

@@ -37,10 +37,6 @@ export interface Flag<T> {
   readonly only?: "flag" | "file";
   /** Names of flags that users cannot combine with this one. */
   readonly conflicts?: readonly string[];
-  /** Help, completion, suggestions and docs omit it. */
-  readonly hidden?: boolean;
-  /** Users can set it only with its variable or in the file. */
-  readonly withoutFlag?: boolean;
   /** Throws an error that says what to use instead. */
   parse(texts: readonly string[], context: ParseContext): T;
   format(value: T): string;
@@ -51,7 +47,7 @@ export interface ParseContext {
   readonly flag: string;
   /** How the user set it, such as `STALEWATCH_OWNERS` or `owners in config.yaml`. */
   readonly where: string;
-  /** Tells the user about a deprecated name in the value. */
+  /** Tells the user about an old name in a file. */
   readonly note: (message: string) => void;
   /** Tells the user about a part of the value that has no effect, or may not mean what they think. */
   readonly warn: (message: string) => void;
@@ -206,14 +202,14 @@ export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: str
 export function declareFlags(command: Command, flags: FlagTable): void {
   // Commander prints the groups in the order of their first flags.
   for (const flag of Object.values(flags).toSorted((a, b) => positionOf(a) - positionOf(b))) {
-    if (flag.only === "file" || flag.withoutFlag) continue;
+    if (flag.only === "file") continue;
     // Commander marks the value of a flag with brackets.
     const usage = / [A-Z]/.test(flag.usage) ? flag.usage.replace(/ ([A-Z].*)$/, " <$1>") : `${flag.usage} [true|false]`;
     const option = command.createOption(usage, helpOf(flag)).conflicts((flag.conflicts ?? []).map(attributeOf));
     option.negate = false; // --no-headers is a flag of its own
     if (flag.repeatable) option.argParser((text: string, before: string[] | undefined) => [...(before ?? []), text]);
     if (flag.group) option.helpGroup(`${flag.group}:`);
-    command.addOption(option.hideHelp(flag.hidden ?? false));
+    command.addOption(option);
   }
 }
 

@@ -190,12 +190,6 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
       default: true,
     },
   ),
-  unusedRules: toggle(
-    "--unused-rules",
-    "include the recording rules from earlier releases that no alert or dashboard reads. Use --unused-rules=false " +
-      "unless your own queries read them",
-    { default: true },
-  ),
   keepFiringFor: toggle(
     "--keep-firing-for",
     "add keep_firing_for to the alerts, so that they keep firing while the sidecar restarts. Use " +

@@ -131,12 +131,6 @@ export const runFlags: Flags<RunSettings> = {
       group: "Endpoints",
     },
   ),
-  concurrency: {
-    ...flag("--concurrency N", "no effect, because evaluation is synchronous", integer(1, 1_000), {
-      default: defaults.concurrency,
-    }),
-    hidden: true,
-  },
   qps: flag(
     "--kube-api-qps N",
     "maximum requests per second to the API server; watches and discovery do not count",
@@ -160,12 +154,6 @@ export const runFlags: Flags<RunSettings> = {
     default: defaults.maxSeries,
   }),
   ownerLabels: ownerLabelsFlag,
-  featureGates: {
-    ...flag("--feature-gates NAME=BOOL", "no effect, because the sidecar never writes", text),
-    hidden: true,
-    repeatable: true,
-    parse: (gates) => gates.join(","),
-  },
   ...checkFlags,
   profiles: controllersFlag,
   terminationMessages: terminationMessagesFlag,

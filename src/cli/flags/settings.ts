@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { bareValue, isRecord } from "../../library/base/index.ts";
-import type { Alias } from "./aliases.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 
 export interface Sources {
@@ -9,11 +8,7 @@ export interface Sources {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Flags that the configuration file may set. Defaults to those of the command; commands share the file of `run`. */
   readonly fileFlags?: FlagTable | undefined;
-  /** The deprecated flags of the command. */
-  readonly aliases?: readonly Alias[];
-  /** Deprecated keys that the configuration file may have. */
-  readonly deprecatedKeys?: readonly string[];
-  /** Receives a note for each deprecated name that works, and a warning for each that has no effect. */
+  /** Receives the notes and warnings about the settings. */
   readonly remarks?: Remarks;
 }
 
@@ -21,46 +16,23 @@ const NO_REMARKS: Remarks = { note: () => {}, warn: () => {} };
 
 /**
  * Reads each setting from the first place that has it: its flag, its STALEWATCH_ variable, the `--config` file, or its
- * default. A deprecated name counts only if the current name isn't set anywhere, so the current key in the file beats
- * even a deprecated flag. Rejects with a `UsageError` that names the setting.
+ * default. Rejects with a `UsageError` that names the setting.
  */
 export async function readSettings<S>(flags: Flags<S>, sources: Sources): Promise<S> {
   const table = flags as FlagTable;
-  const { aliases = [], remarks = NO_REMARKS } = sources;
+  const { remarks = NO_REMARKS } = sources;
   const path = table["config"] && userValue(table["config"], sources)?.texts.at(-1);
-  const file = path === undefined ? undefined : await readConfigFile(path, sources.fileFlags ?? table, sources);
-  const valueOf = (flag: Flag<unknown>): UserValue | undefined => userValue(flag, sources) ?? file?.get(nameOf(flag));
-  const renamed = new Map<Flag<unknown>, UserValue>();
-  for (const alias of aliases) {
-    const given = valueOf(alias.flag);
-    if (!given) continue;
-    if (!("current" in alias)) {
-      remarks.warn(`${given.where} has no effect: ${alias.ignoredBecause}`);
-      continue;
-    }
-    const winner = valueOf(alias.current);
-    if (winner) remarks.warn(`${given.where} has no effect, because ${winner.where} is set: remove it`);
-    else remarks.note(`${given.where} is deprecated: use ${spelledLike(given, alias.current)}`);
-    renamed.set(alias.current, given);
-  }
+  const file = path === undefined ? undefined : await readConfigFile(path, sources.fileFlags ?? table, remarks);
   const settings = Object.entries(table).flatMap(([property, flag]) => {
-    const given = valueOf(flag) ?? renamed.get(flag);
-    const value = given ? parseFlag(given.flag, splitLists(flag, given), given.where, remarks) : flag.default;
+    const given = userValue(flag, sources) ?? file?.get(nameOf(flag));
+    const value = given ? parseFlag(flag, splitLists(flag, given), given.where, remarks) : flag.default;
     return value === undefined ? [] : [[property, value]];
   });
   return Object.fromEntries(settings) as S;
 }
 
-/** Spells a flag's name the way the user would write it in the same place: as a file key, a variable or a flag. */
-function spelledLike({ source }: UserValue, flag: Flag<unknown>): string {
-  if (source === "file") return nameOf(flag);
-  return (source === "variable" ? variableOf(flag) : undefined) ?? `--${nameOf(flag)}`;
-}
-
 /** The text of a setting, and how the user set it. */
 interface UserValue {
-  readonly flag: Flag<unknown>;
-  readonly source: "flag" | "variable" | "file";
   readonly texts: readonly string[];
   readonly where: string;
   /** The texts are the entries of a map in the file, so none of them is a list. */
@@ -70,14 +42,11 @@ interface UserValue {
 function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | undefined {
   if (flag.only === "file") return undefined;
   const name = nameOf(flag);
-  const option = flag.withoutFlag ? undefined : options[attributeOf(name)];
-  if (option !== undefined)
-    return { flag, source: "flag", texts: [option].flat().map(String).map(asMeant), where: `--${name}` };
+  const option = options[attributeOf(name)];
+  if (option !== undefined) return { texts: [option].flat().map(String).map(asMeant), where: `--${name}` };
   const variable = variableOf(flag);
   const text = variable === undefined ? undefined : env[variable];
-  return text === undefined || text === ""
-    ? undefined
-    : { flag, source: "variable", texts: [asMeant(text)], where: variable ?? "" };
+  return text === undefined || text === "" ? undefined : { texts: [asMeant(text)], where: variable ?? "" };
 }
 
 /**
@@ -101,22 +70,21 @@ function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }
 async function readConfigFile(
   path: string,
   flags: FlagTable,
-  { aliases = [], deprecatedKeys = [] }: Sources,
+  remarks: Remarks,
 ): Promise<ReadonlyMap<string, UserValue>> {
   // Only users of the file need a YAML parser.
   const { readMap } = await import("./yaml.ts");
-  const current = Object.values(flags);
-  const deprecated = aliases.map(({ flag }) => flag);
-  const offered = current.filter(({ hidden }) => !hidden).map(nameOf);
-  const { entry, spelled } = readMap(path, "--config", offered, [...current.map(nameOf), ...deprecatedKeys]);
-  const given = [...current, ...deprecated].filter((flag) => entry.keys().includes(nameOf(flag)));
+  const { settingsMigration } = await import("./migrations.ts");
+  const all = Object.values(flags);
+  const { entry, spelled } = readMap(path, "--config", all.map(nameOf), settingsMigration(remarks));
+  const given = all.filter((flag) => entry.keys().includes(nameOf(flag)));
   return new Map(
     given.map((flag) => {
       const name = nameOf(flag);
       const isMap = flag.repeatable === true && flag.only !== "file" && isRecord(entry.get(name));
       const texts = isMap ? pairsOf(spelled.get(name)) : textsOf(entry.get(name), flag);
       if (!texts) throw entry.invalid(name, isMap ? "use a single value for each name" : "use a single value");
-      return [name, { flag, source: "file", texts, isMap, where: `${name} in ${entry.where}` }];
+      return [name, { texts, isMap, where: `${name} in ${entry.where}` }];
     }),
   );
 }

@@ -1,10 +1,10 @@
 import { omitUndefined, oneLine, parseDuration } from "../../library/base/index.ts";
-import { allChecks, renamedCheck } from "../../checks/index.ts";
+import { allChecks } from "../../checks/index.ts";
 import type { ThresholdRule, ThresholdRules } from "../../cluster/findings/index.ts";
 import { parseLabelSelector } from "../../library/kube/index.ts";
-import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import type { Flag, ParseContext } from "./definition.ts";
+import { thresholdsMigration } from "./migrations.ts";
 import { warnAboutNamespaces } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
@@ -26,11 +26,9 @@ const KEYS = ["check", "namespace", "name", "labels", ...Object.keys(AGES)];
  * `namespace` in a list or for objects with a `name` or `labels`. Later entries override earlier ones.
  */
 function readThresholds(path: string, { flag, note, warn }: ParseContext): ThresholdRules {
-  const entries = readEntries(path, flag, KEYS, [DEPRECATED_CHECK_KEY]);
-  const onDeprecated: OnDeprecated = (name, current) =>
-    note(`${name} in ${oneLine(path)} is deprecated: use ${current}`);
+  const entries = readEntries(path, flag, KEYS, thresholdsMigration(oneLine(path), note));
   return entries.flatMap((entry) => {
-    const rule = ruleOf(entry, onDeprecated);
+    const rule = ruleOf(entry);
     const namespaces = namespacesOf(entry, warn);
     return namespaces?.map((namespace) => ({ ...rule, namespace })) ?? rule;
   });
@@ -45,9 +43,7 @@ function namespacesOf(entry: Entry, warn: ParseContext["warn"]): readonly string
   return names;
 }
 
-type OnDeprecated = (name: string, current: string) => void;
-
-function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
+function ruleOf(entry: Entry): ThresholdRule {
   const labels = entry.parse("labels", parseLabelSelector);
   const ages = Object.entries(AGES).flatMap(([key, property]) => {
     const age = entry.parse(key, parseAge);
@@ -56,21 +52,14 @@ function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
   if (ages.length === 0)
     throw new UsageError(`${entry.where} does not set a threshold`, "add one, such as warning: 5m");
   return {
-    check: checkOf(entry, onDeprecated),
+    check: checkOf(entry),
     ...omitUndefined({ name: entry.parse("name", parseName), labels }),
     ages: Object.fromEntries(ages) as ThresholdRule["ages"],
   };
 }
 
-function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
-  const underDeprecatedKey = entry.text(DEPRECATED_CHECK_KEY);
-  if (underDeprecatedKey !== undefined) {
-    if (entry.get("check") !== undefined) throw entry.invalid(DEPRECATED_CHECK_KEY, "remove it, because check is set");
-    onDeprecated(DEPRECATED_CHECK_KEY, "check");
-  }
-  const typed = underDeprecatedKey ?? entry.required("check");
-  const id = renamedCheck(typed) ?? typed;
-  if (id !== typed) onDeprecated(typed, id);
+function checkOf(entry: Entry): string {
+  const id = entry.required("check");
   const ids: readonly string[] = allChecks.map((check) => check.id);
   if (ids.includes(id)) return id;
   throw unknownName(`${entry.where}: unknown check`, id, ids, "run stalewatch explain to list all checks");

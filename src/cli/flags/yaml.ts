@@ -21,6 +21,7 @@ import {
   yamlProblem,
 } from "../../library/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
+import type { Migration } from "./migrations.ts";
 import { withPlainTypography } from "./typography.ts";
 
 /** Much more than any configuration needs. The parser uses a kilobyte for each level of nesting. */
@@ -33,7 +34,7 @@ export function readMap(
   path: string,
   flag: string,
   keys: readonly string[],
-  deprecatedKeys: readonly string[] = [],
+  migrate?: Migration,
 ): { readonly entry: Entry; readonly spelled: Entry } {
   const [first, second] = parse(path, flag);
   if (second) {
@@ -42,7 +43,7 @@ export function readMap(
       "remove the --- before it",
     );
   }
-  const entryOf = (value: unknown): Entry => new Entry(value ?? {}, oneLine(path), keys, deprecatedKeys);
+  const entryOf = (value: unknown): Entry => new Entry(value ?? {}, oneLine(path), keys, migrate);
   return { entry: entryOf(first?.value), spelled: entryOf(first?.spelled) };
 }
 
@@ -51,7 +52,7 @@ export function readEntries(
   path: string,
   flag: string,
   keys: readonly string[],
-  deprecatedKeys: readonly string[] = [],
+  migrate?: Migration,
 ): readonly Entry[] {
   return parse(path, flag).flatMap(({ contents, value, lineOf }) => {
     if (!isSeq<Node>(contents)) {
@@ -62,7 +63,7 @@ export function readEntries(
     }
     const values = value as unknown[];
     return contents.items.map((item, index) => {
-      return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys, deprecatedKeys);
+      return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys, migrate);
     });
   });
 }
@@ -164,10 +165,10 @@ export class Entry {
   readonly where: string;
   readonly #values: Json;
 
-  /** Accepts `deprecatedKeys` too, but never suggests them. */
-  constructor(value: unknown, where: string, keys: readonly string[], deprecatedKeys: readonly string[] = []) {
-    if (!isRecord(value)) throw new UsageError(`${where} is not a map`, `use the keys ${keys.join(", ")}`);
-    const unknown = Object.keys(value).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
+  constructor(stored: unknown, where: string, keys: readonly string[], migrate?: Migration) {
+    if (!isRecord(stored)) throw new UsageError(`${where} is not a map`, `use the keys ${keys.join(", ")}`);
+    const value = migrate?.(stored, where) ?? stored;
+    const unknown = Object.keys(value).find((key) => !keys.includes(key));
     if (unknown !== undefined) throw unknownName(`${where}: unknown key`, unknown, keys, `use ${keys.join(", ")}`);
     this.where = where;
     this.#values = value;

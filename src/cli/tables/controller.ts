@@ -1,10 +1,9 @@
 // Prints `stalewatch controllers NAME`. A name can select several controllers, such as all of one operator's. They then
 // get a table first, and those that are ok or idle are only described if they have observations.
 import { oneLine } from "../../library/base/index.ts";
-import { withShownName } from "../../controllers/index.ts";
+import { type ControllersReport, type ControllerView, withShownName } from "../../controllers/index.ts";
 import { joinStopped } from "../../controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
-import type { ShownReport, ShownController } from "../named-controller.ts";
 import { formatAgo, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
@@ -16,12 +15,12 @@ const SHOWN = 20;
 
 /** Describes the controllers that a name has selected, like `kubectl describe`, and the selected types that have none. */
 export function controllerListing(
-  report: ShownReport,
+  report: ControllersReport,
   name: string,
   view: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { checked = [], unchecked = [], unread } = report;
+  const { checked, unchecked, unread } = report;
   const controllers = report.controllers.map(withShownName);
   const where = inNamespaces(view.namespaces);
   const withRow = new Set(controllers.flatMap(({ resources }) => resources));
@@ -64,7 +63,7 @@ export function controllerListing(
  * are only those of the first, so they're left out.
  */
 function describe(
-  controller: ShownController,
+  controller: ControllerView,
   isSingle: boolean,
   now: number,
   terminal: Pick<Terminal, "color">,
@@ -79,7 +78,7 @@ function describe(
     lastAnswerAt,
     response,
     finding,
-    evidence = [],
+    evidence,
     observations = [],
   } = controller;
   const ago = (time: string): string => `${time} (${formatAgo(time, now)})`;

@@ -7,6 +7,8 @@ import { aligned, stepLines } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import {
+  type ControllersReport,
+  type ControllerView,
   quoteOfLog,
   ruledOutLines,
   hasProblem,
@@ -15,12 +17,11 @@ import {
   withShownName,
 } from "../../controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import type { ShownReport, ShownController } from "../named-controller.ts";
 import { colored, indented, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
-type WaitingObject = ShownController["waitingObjects"][number];
+type WaitingObject = ControllerView["waitingObjects"][number];
 
 const HEADER = ["CONTROLLER", "STATUS", "WAITING", "OLDEST", "USUALLY", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow", unknown: "yellow" };
@@ -34,20 +35,20 @@ const NAMES_WIDTH = 80;
 const UNLISTED = "Operators without a custom type or a profile aren't listed.\n";
 
 /** Something that could not be read may hide a silent controller. */
-export function mayHideProblems({ controllers, unread, outage }: ShownReport): boolean {
+export function mayHideProblems({ controllers, unread, outage }: ControllersReport): boolean {
   return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
 }
 
 /** The page has a row per controller, the details of each finding, and a summary. */
 export function controllersListing(
-  report: ShownReport,
+  report: ControllersReport,
   { namespaces, isWide, isForScripts }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
   const { outage } = report;
   const controllers = isForScripts ? report.controllers : report.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
-  const cellsOf = (controller: ShownController): readonly string[] =>
+  const cellsOf = (controller: ControllerView): readonly string[] =>
     rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
   const rows = controllers.map((one) => ({ key: one.name, name: one.name, cells: cellsOf(one) }));
   const paint = paintStatus(terminal);
@@ -64,7 +65,7 @@ export function controllersListing(
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
       ...renderDetails(controllers),
-      ...(isWide ? coverageOf(report).lists.map(renderTypes) : []),
+      ...(isWide ? typeCoverage(report).lists.map(renderTypes) : []),
       isCalm ? UNLISTED + summary : summary,
     ].join("\n");
   };
@@ -77,7 +78,7 @@ export function paintStatus(terminal: Pick<Terminal, "color">): Paint {
 }
 
 /** Drops idle rows, and then ok rows, while the table is too long. A row with observations always stays. */
-function shortened(controllers: readonly ShownController[]): readonly ShownController[] {
+function shortened(controllers: readonly ControllerView[]): readonly ControllerView[] {
   return ["idle", "ok"].reduce(
     (rest, calm) =>
       rest.length > SHORT_TABLE ? rest.filter(({ status, observations }) => status !== calm || observations) : rest,
@@ -85,7 +86,7 @@ function shortened(controllers: readonly ShownController[]): readonly ShownContr
   );
 }
 
-function wideCellsOf({ objects, lastAnswerAt, program, resources }: ShownController, now: number): readonly string[] {
+function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerView, now: number): readonly string[] {
   const seconds = lastAnswerAt === null ? undefined : Math.max(0, Math.floor((now - Date.parse(lastAnswerAt)) / 1_000));
   return [
     String(objects.total),
@@ -95,7 +96,7 @@ function wideCellsOf({ objects, lastAnswerAt, program, resources }: ShownControl
   ];
 }
 
-function rowOf(controller: ShownController): readonly string[] {
+function rowOf(controller: ControllerView): readonly string[] {
   const { name, status, waiting, waitingObjects, response, why } = controller;
   const ages = waitingObjects.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   const oldest = ages.length > 0 ? duration(Math.max(...ages)) : "unknown";
@@ -109,12 +110,12 @@ function rowOf(controller: ShownController): readonly string[] {
   ];
 }
 
-export function statusOf({ status, finding }: ShownController): string {
+export function statusOf({ status, finding }: ControllerView): string {
   return finding?.silencedUntil === undefined ? status : "silenced";
 }
 
 /** Controllers of one program share their details if these are the same, as when it has stopped. */
-function renderDetails(controllers: readonly ShownController[]): readonly string[] {
+function renderDetails(controllers: readonly ControllerView[]): readonly string[] {
   const bodies = controllers.flatMap((controller) => {
     const { name, program, finding, loops } = controller;
     if (finding === null && loops.length === 0) return [];
@@ -138,11 +139,11 @@ function nextLines(steps: readonly NextStep[]): readonly string[] {
   return steps.flatMap(({ text, command }) => [`Next: ${text}`, ...(command === undefined ? [] : [`  ${command}`])]);
 }
 
-export function logOf({ workload, log }: ShownController): string {
+export function logOf({ workload, log }: ControllerView): string {
   return workload && log ? renderLog({ object: workload, log }) : "";
 }
 
-export function remarksOf(controller: ShownController): readonly string[] {
+export function remarksOf(controller: ControllerView): readonly string[] {
   const { finding, log } = controller;
   const quote = quoteOfLog(controller);
   const { causedBy, silencedUntil } = finding ?? {};
@@ -156,7 +157,7 @@ export function remarksOf(controller: ShownController): readonly string[] {
 }
 
 /** The tables of the objects that wait, and of those that are rewritten. */
-export function objectLines({ waiting, waitingObjects, loops }: ShownController, limit: number): readonly string[] {
+export function objectLines({ waiting, waitingObjects, loops }: ControllerView, limit: number): readonly string[] {
   const shown = waitingObjects.slice(0, limit);
   const waits = shown.map((object) => [
     nameOf(object),
@@ -208,17 +209,6 @@ export function duration(seconds: number): string {
   return seconds > 0 && seconds < 0.1 ? "<0.1s" : `${Number(seconds.toFixed(1))}s`;
 }
 
-/**
- * Says which types were checked. An older sidecar doesn't send `checked`, and has only checked the types of its rows.
- */
-function coverageOf({ controllers, checked, unchecked = [], unread }: ShownReport): TypeCoverage {
-  if (checked) return typeCoverage({ checked, unchecked, controllers });
-  const types = new Set(controllers.flatMap(({ resources }) => resources));
-  for (const { what } of unread) types.delete(what);
-  const { summary, brief, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });
-  return { summary: `${summary}: upgrade the sidecar to check controllers without a profile`, brief, lists };
-}
-
 function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {
   const rows = entries.flatMap(([name, text]) => wrapped(text).map((line, index) => [index === 0 ? name : "", line]));
   const lines = aligned(rows, "  ");
@@ -236,21 +226,21 @@ function wrapped(text: string): readonly string[] {
   return lines;
 }
 
-function renderSummary(report: ShownReport, selected: readonly string[], isWide: boolean): string {
+function renderSummary(report: ControllersReport, selected: readonly string[], isWide: boolean): string {
   const { controllers, unread, selector } = report;
   const namespaces = selected.length > 0 ? selected : (report.namespaces ?? []);
   const hint = !isWide && report.unchecked?.length ? " (see -o wide)" : "";
-  const covered = ` ${oneLine(coverageOf(report).summary)}${hint}.${notRead(unread)}\n`;
+  const covered = ` ${oneLine(typeCoverage(report).summary)}${hint}.${notRead(unread)}\n`;
   if (selector !== undefined && controllers.length === 0 && !mayHideProblems(report))
     return `${noMatch("objects of a known controller", selector, namespaces)}.${covered}`;
   const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
-  const { caveat } = coverageOf(report);
+  const { caveat } = typeCoverage(report);
   const first = caveat === undefined ? "" : `${caveat} (stalewatch doctor prints the rules to add). `;
   return `${first}${chooseVerdict(report)}${inNamespaces(namespaces)}${tally}.${covered}`;
 }
 
-function chooseVerdict(report: ShownReport): string {
+function chooseVerdict(report: ControllersReport): string {
   const { controllers } = report;
   const { length: problems } = controllers.filter(hasProblem);
   if (problems > 0)

@@ -44,8 +44,7 @@ function objectIn({ object, ...fields }: Readonly<Record<string, unknown>>): str
 
 /** A title and the indented lines of the excerpt, safe to print and without line breaks. Empty without an excerpt. */
 export function excerptLines(log: ContainerLog | undefined): readonly string[] {
-  // A sidecar of an earlier version sends only the line.
-  const excerpt = log?.excerpt ?? (log?.line ? [log.line.text] : []);
+  const excerpt = log?.excerpt ?? [];
   if (excerpt.length === 0) return [];
   return ["From its log:", ...excerpt.map((line) => `  ${oneLine(line)}`)];
 }

@@ -27,9 +27,6 @@ export interface LiveOptions
   /** Routine events wait for some seconds, unless a report is due. Defaults to false. */
   readonly holdsRoutine?: boolean;
   readonly syncPeriodMs?: number;
-  /** Number of Jobs that are evaluated concurrently. */
-  readonly concurrency?: number;
-  readonly featureGates?: string;
   /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
   readonly stateDir?: string;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
@@ -65,8 +62,7 @@ export function namespaceEvaluators(
   parts: EvaluatorParts,
 ): readonly NamespaceEvaluator[] {
   const { client, discovery, namespaces } = source;
-  const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
-  const { syncPeriodMs, featureGates } = options;
+  const { thresholds, ownerRules = [], discoverOwners = false, syncPeriodMs } = options;
   const { findings, findingLog, lookups, ownerLabels, savedStates, env } = parts;
   const startWhen = whenServed(discovery, optionalTypes(ownerRules));
   const everywhere = eachNamespace(namespaces);
@@ -87,7 +83,7 @@ export function namespaceEvaluators(
         ownerLabels?.prepare(after);
       },
       env,
-      ...omitUndefined({ namespace, concurrency, thresholds, savedStates }),
+      ...omitUndefined({ namespace, thresholds, savedStates }),
     });
     const group = new ControllerGroup({
       controllers: evaluation.controllers,
@@ -100,7 +96,7 @@ export function namespaceEvaluators(
         if (options.holdsRoutine) evaluation.hold(informer);
         source.caches.add(informer);
       },
-      ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
+      ...omitUndefined({ syncPeriod: syncPeriodMs }),
     });
     const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
     const owners = discoverOwners

@@ -53,8 +53,6 @@ export interface EvaluationControllersOptions extends CheckOptions, Pick<Evaluat
   readonly nameOf?: (plural: string) => string;
   /** Defaults to all namespaces. */
   readonly namespace?: string;
-  /** Concurrent reconciles per controller. Defaults to 2. */
-  readonly concurrency?: number;
   /** Custom resources that control Jobs. */
   readonly ownerRules?: readonly OwnerRules[];
   /** Called for each evaluated Job. */
@@ -198,7 +196,7 @@ export class EvaluationControllers {
   }
 
   #controller(type: EvaluatedType, name: string): ManagedController {
-    const { findings, thresholds = [], nameOf = (plural) => plural, namespace, concurrency = 2 } = this.#options;
+    const { findings, thresholds = [], nameOf = (plural) => plural, namespace } = this.#options;
     const { savedStates, onEvaluated } = this.#options;
     const { clock } = this.#env;
     const evaluator = new Evaluator(type, {
@@ -240,7 +238,7 @@ export class EvaluationControllers {
       ],
       onWatchEvent: (resource, event, enqueue) => this.#onWatchEvent(running, resource, event, enqueue),
       intervals: [NextThreshold],
-      concurrency,
+      concurrency: 2,
       reconcile: (context) => this.#reconcile(running, seenUntil, context),
       onDeleted: (ref) => direct.setDue(keyOf(ref), evaluator.delete(ref, clock.now())),
       ...(type.select && { select: (object) => type.select?.(object) === true }),

@@ -24,8 +24,8 @@ export interface TargetView {
   readonly scrapeSeconds: number | null;
   /** Null if the process does not use leader election. */
   readonly leader: boolean | null;
-  /** Names of the leases for which it is a candidate. Missing in the reports of older sidecars. */
-  readonly leases?: readonly string[];
+  /** Names of the leases for which it is a candidate. */
+  readonly leases: readonly string[];
   readonly processStartedAt: string | null;
   /** How often the process behind the address has changed. */
   readonly restarts: number;

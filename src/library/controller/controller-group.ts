@@ -274,7 +274,6 @@ export class ControllerGroup {
       env,
       syncPeriodMs: this.#syncPeriodMs,
       fieldManager: this.#options.fieldManager,
-      clientFieldManager: client instanceof KubeClient ? client.chosenFieldManager : undefined,
       writeSpans: new WriteSpans(),
       waitsBeforeReads: this.#options.readWait !== false,
       processWrites: new ProcessWrites(env),

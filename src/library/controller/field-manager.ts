@@ -23,16 +23,14 @@ export interface FieldManagerNames {
   readonly controller: string;
   /** The option of the Manager. */
   readonly fieldManager?: string | undefined;
-  /** The option of the client that the program has passed to the Manager. */
-  readonly clientFieldManager?: string | undefined;
 }
 
 /**
  * The field manager of a write that names none. Undefined leaves it to the client. A raw apply patch must keep the client's: under another
- * name, it would conflict with the fields that release 0.2.0 has applied, and could not remove them.
+ * name, it would conflict with the fields that the client's name already owns in the cluster, and could not remove them.
  */
 export function defaultFieldManager(names: FieldManagerNames, patch?: Patch): string | undefined {
-  const { controller, fieldManager = names.clientFieldManager } = names;
+  const { controller, fieldManager } = names;
   if (fieldManager !== undefined) return fieldManager;
   return patch?.type !== "apply" && isFieldManager(controller) ? controller : undefined;
 }

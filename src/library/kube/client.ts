@@ -95,8 +95,7 @@ export function minorOf(gitVersion: string): number {
 
 /** A client for one API server. It does not close the transport. */
 export class KubeClient implements LiveReader, Writer {
-  /** The option `fieldManager`. Undefined if it was not set. */
-  readonly chosenFieldManager: string | undefined;
+  readonly #fieldManager: string;
   readonly #executor: RequestExecutor;
   readonly #quietExecutor: () => RequestExecutor;
   readonly #codec: Codec;
@@ -111,7 +110,7 @@ export class KubeClient implements LiveReader, Writer {
     this.#codec = codecOf(transport);
     this.#env = resolveEnv(options.env);
     this.#pool = options.pool ?? "requests";
-    this.chosenFieldManager = options.fieldManager;
+    this.#fieldManager = options.fieldManager ?? "stalewatch";
     this.#watchIntervalMs = options.watchIntervalMs ?? 10;
     const throttle = qps > 0 ? new TokenBucket(1_000 / qps, Math.max(burst, 1)) : undefined;
     const shared = { transport, throttle, userAgent, codec: this.#codec };
@@ -283,13 +282,7 @@ export class KubeClient implements LiveReader, Writer {
     path: string,
     subject: Subject,
     body: unknown,
-    {
-      fieldManager = this.chosenFieldManager ?? "stalewatch",
-      dryRun,
-      signal,
-      beforeSend,
-      force,
-    }: WriteOptions & { force?: boolean } = {},
+    { fieldManager = this.#fieldManager, dryRun, signal, beforeSend, force }: WriteOptions & { force?: boolean } = {},
   ): ApiRequest {
     const query = { fieldManager, dryRun: dryRun ? "All" : undefined, force: force ? true : undefined };
     return { ...jsonRequest(method, withQuery(path, query), subject, body), signal, beforeSend };

@@ -75,14 +75,6 @@ describe.skipIf(promtoolMissing)("alerts with the labels of owners", () => {
     expect(own.map(lineOf).toSorted()).toEqual(expected);
   });
 
-  it("takes the labels of a sidecar up to 0.7.0 from its own series", () => {
-    const plain = stuck({});
-    const labels = { ...plain, metric: "stalewatch_finding_labels_info", labels: job.labels, value: 1 };
-    const given = [sidecar, plain, labels, stuck({ owner_name: "import" })];
-    const lines = firedAlerts(ruleFile({ ownerLabels }), given, MINUTES).map(lineOf);
-    expect(lines.toSorted()).toEqual(["JobStuck - - 7-", "JobStuck a - 7-"]);
-  });
-
   it("works with other labels, a selector and a fixed severity", () => {
     const settings: RuleSettings = {
       ownerLabels,

@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
 import { alerts, type RuleFile, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
-import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import { SHARED_JOBS } from "../../../src/alerting/rules/identity.ts";
 import { INSTALLED } from "../../../src/alerting/rules/jobs.ts";
 import { datedAlerts } from "../evaluate.ts";
@@ -45,11 +44,11 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
 });
 
 describe("the rules that alerts need", () => {
-  const { groups } = ruleFile({ unusedRules: false });
+  const { groups } = ruleFile();
   const rules = groups.flatMap((group) => group.rules);
 
   it("have at most 17,600 characters of PromQL without the sidecar and indentation, and 1,750 in one rule before its holds", () => {
-    const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
+    const own = ruleFile({ controllerOnly: true }).groups.flatMap((group) => group.rules);
     expect(own.map(({ expr }) => expr.replaceAll(/\s+/g, " ")).join("").length).toBeLessThanOrEqual(17_600);
     expect(
       [...own, ...alerts, ...rules.filter(({ record }) => record)].filter(({ expr }) => expr.length > 1_750),
@@ -98,19 +97,6 @@ function unnamedMatches(query: string): string[] {
   });
   return found;
 }
-
-it.each([{}, { controllerOnly: true }])(
-  "leaves out only the groups at the end with --unused-rules=false and %j",
-  (settings) => {
-    const all = ruleFile(settings).groups;
-    const used = ruleFile({ ...settings, unusedRules: false }).groups;
-    expect(all.slice(0, used.length)).toEqual(used);
-    const unused = all.slice(used.length).flatMap(({ rules }) => rules.map(({ record }) => record));
-    expect(unused.length).toBeGreaterThan(20);
-    const readers = JSON.stringify([used, dashboardFiles()]);
-    expect(unused.filter((record) => record === undefined || readers.includes(record))).toEqual([]);
-  },
-);
 
 /** The end of a text that lacks its last part, or a gap where a part is missing. */
 const BROKEN = /\b(?:of|by|for)(?:$|[.:])|: ?(?:$|\.)| $|^[ .]| {2}| [.,]|\(\)|<no value>|<error|%!/;

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alerts, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
-import { jobCases, stuck, withMessage } from "../cases/jobs.ts";
-import { withDecisions, withoutDecisions } from "../decided.ts";
+import { stuck, withMessage } from "../cases/jobs.ts";
+import { withDecisions } from "../decided.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "../evaluate.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { withLostScrapes, withRulerLabels } from "../rulers.ts";
@@ -57,16 +57,10 @@ function allOf(ruleCase: RuleCase): Scenario[] {
   return [...variantsOf(ruleCase), ...timedVariantsOf(ruleCase), ...disruptionsOf(ruleCase)];
 }
 
-function withOlderSidecar(ruleCase: RuleCase): Scenario[] {
-  const scenarios = jobCases.includes(ruleCase) ? allOf(ruleCase) : variantsOf(ruleCase).slice(0, 1);
-  return scenarios.map((scenario) => ({ ...scenario, series: withoutDecisions(scenario.series) }));
-}
-
 const CONDITIONS = [
   { name: "in Prometheus", file: ruleFile(), scenariosOf: allOf },
   { name: "with a ruler that adds a label", file: withRulerLabels(ruleFile(), { env: "prod" }), scenariosOf: allOf },
   { name: "with one scrape in five lost", file: ruleFile(), scenariosOf: withLosses },
-  { name: "with a sidecar up to 0.7.0", file: ruleFile(), scenariosOf: withOlderSidecar },
 ];
 
 describe.skipIf(promtoolMissing).each(CONDITIONS)("all rules together $name", ({ file, scenariosOf }) => {
@@ -385,13 +379,6 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     const file = ruleFile({ durations: [["StalewatchJobStuck", duration]] });
     const fired = firedAlerts(file, withDecisions([sidecar, ...findings]), 8);
     expect(fired.map(({ labels }) => labels["alertname"])).toEqual([expected]);
-  });
-
-  it("quotes the message of a sidecar up to 0.7.0", () => {
-    const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
-    expect(renderedAlerts(ruleFile(), [sidecar, finding, message], { StalewatchJobFailed: 7 })).toMatchObject([
-      { summary: "CronJob shop/report has failed: exited with code 1" },
-    ]);
   });
 
   it("quotes the log line and the first cause of a workload", () => {

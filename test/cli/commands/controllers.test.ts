@@ -265,6 +265,8 @@ describe("stalewatch controllers --sidecar", () => {
     lateness: [],
     finding: null,
     evidence: [],
+    aliases: [],
+    workload: null,
   };
 
   function silent(text: string, more: Partial<ControllerView["finding"]> = {}): ControllerView {
@@ -573,15 +575,6 @@ Next:
   ])("rejects the name %j", async (name, code, problem) => {
     const err = expect.stringContaining(problem) as string;
     expect(await controllers([(await sidecarWith(mixed)).sidecar, name])).toEqual({ code, out: "", err });
-  });
-
-  it("reads the report of an earlier release, and does not claim that it covers all types", async () => {
-    const report = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
-    const { sidecar } = await sidecarWith(report);
-    for (const flag of ["--output=table", "--output=wide"])
-      expect((await controllers([sidecar, flag])).out).toContain("1 ok. 1 type checked: upgrade the sidecar to check");
-    expect((await controllers([sidecar, "Deployment"])).out).toMatch(/^Status: +ok$/m);
-    expect(JSON.parse((await controllers([sidecar, "deployment", "--output=json"])).out)).toEqual(report);
   });
 
   it("escapes what a terminal obeys in the evidence and the types", async () => {

@@ -151,23 +151,8 @@ describe("stalewatch jobs --sidecar", () => {
     });
     expect((await jobs("--sidecar", url)).out).toContain("Job/a");
     expect(JSON.parse((await jobs("--sidecar", `${url}/`, "--all", "-o", "json")).out)).toEqual(report);
-    expect(JSON.parse((await jobs("--sidecar", url, "-n", "other", "-o", "json")).out)).toMatchObject({ findings: [] });
-    expect(asked).toEqual(["/api/v1/jobs", "/api/v1/jobs?all", "/api/v1/jobs?selector=&namespace=other"]);
-  });
-
-  it.each([
-    ["has applied the namespace", { selector: "" }, ""],
-    ["watches only that namespace", { namespaces: ["shop"] }, ""],
-    [
-      "is too old to apply the namespace",
-      {},
-      "note: the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar\n",
-    ],
-  ])("says what the counts of -n cover if the sidecar %s", async (_, more, err) => {
-    const url = await serve((_request, response) => response.end(JSON.stringify({ ...report, ...more })));
-    const result = await jobs("--sidecar", url, "-n", "shop", "-o", "json");
-    expect(result.err).toBe(err);
-    expect(JSON.parse(result.out)).toEqual({ ...report, ...more, selector: undefined });
+    await jobs("--sidecar", url, "-n", "other");
+    expect(asked).toEqual(["/api/v1/jobs", "/api/v1/jobs?all", "/api/v1/jobs?namespace=other"]);
   });
 
   it.each<[string, RequestListener, string]>([

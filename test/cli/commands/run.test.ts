@@ -207,15 +207,15 @@ describe("stalewatch run ends immediately with", () => {
     taken.close();
   });
 
-  it.each([
-    ["--status-bind-address=localhost", /invalid address "localhost"/],
-    ["--feature-gates=StaleControllerConsistencyJobs=true", /did you mean StaleControllerConsistencyJob\?/],
-  ])("an invalid value: %s", async (argument, message) => {
-    const { code, err } = await runFails("--kubeconfig", kubeconfig(), ...freePorts, ...argument.split(" "));
-    expect(code).toBe(2);
-    expect(err).toMatch(message);
-    expect(err.split("\n")).toHaveLength(2);
-  });
+  it.each([["--status-bind-address=localhost", /invalid address "localhost"/]])(
+    "an invalid value: %s",
+    async (argument, message) => {
+      const { code, err } = await runFails("--kubeconfig", kubeconfig(), ...freePorts, ...argument.split(" "));
+      expect(code).toBe(2);
+      expect(err).toMatch(message);
+      expect(err.split("\n")).toHaveLength(2);
+    },
+  );
 
   it("an unknown key in the configuration file", async () => {
     const path = join(folder, "config.yaml");

@@ -27,22 +27,21 @@ describe("the address for metrics", () => {
 
 describe("a setting", () => {
   it("comes from its flag, its variable, the file or its default, in this order", async () => {
-    const path = fileOf("sync-period: 3m\nconcurrency: 7\n", "order.yaml");
+    const path = fileOf("sync-period: 3m\nkube-api-burst: 7\n", "order.yaml");
     const env = { STALEWATCH_SYNC_PERIOD: "2m" };
     expect(await settings(["--sync-period", "1m", "--config", path], env)).toMatchObject({ syncPeriodMs: 60_000 });
     expect(await settings(["--config", path], env)).toMatchObject({ syncPeriodMs: 120_000 });
     expect(await settings(["--config", path])).toMatchObject({ syncPeriodMs: 180_000 });
     expect(await settings([])).toMatchObject({ syncPeriodMs: 36_000_000 });
-    expect(await settings([], { STALEWATCH_CONFIG: path })).toMatchObject({ concurrency: 7 });
+    expect(await settings([], { STALEWATCH_CONFIG: path })).toMatchObject({ burst: 7 });
   });
 
   it("accepts several values as flags, with commas and as lists", async () => {
-    const path = fileOf("namespace: [a, b]\nfeature-gates:\n  StaleControllerConsistencyJob: false\n", "lists.yaml");
+    const path = fileOf("namespace: [a, b]\n", "lists.yaml");
     expect(await settings(["--namespace", "a", "-n", "b,c"])).toMatchObject({ namespaces: ["a", "b", "c"] });
     expect(await settings([], { STALEWATCH_NAMESPACE: "a,b" })).toMatchObject({ namespaces: ["a", "b"] });
     expect(await settings(["--config", path])).toMatchObject({
       namespaces: ["a", "b"],
-      featureGates: "StaleControllerConsistencyJob=false",
     });
     expect(await settings([])).toMatchObject({ namespaces: [] });
   });
@@ -73,8 +72,8 @@ describe("an invalid setting", () => {
   it.each([
     [["--sync-period", "10 moments"], 'invalid --sync-period "10 moments": write it as "30s", "10m" or "1h30m"'],
     [["--sync-period", "-1m"], 'invalid --sync-period "-1m": use a duration above 0'],
-    [["--concurrency", "0"], 'invalid --concurrency "0": use an integer from 1 to 1000'],
-    [["--concurrency", "two"], 'invalid --concurrency "two": use an integer from 1 to 1000'],
+    [["--kube-api-burst", "0"], 'invalid --kube-api-burst "0": use an integer from 1 to 10000'],
+    [["--kube-api-burst", "two"], 'invalid --kube-api-burst "two": use an integer from 1 to 10000'],
     [["--log-level", "loud"], 'invalid --log-level "loud": use debug, info, warn or error'],
     [["--metrics-secure=maybe"], 'invalid --metrics-secure "maybe": use true or false'],
     [["--watch-resource", "v1/secrets"], 'invalid --watch-resource "v1/secrets": Stalewatch never reads Secrets'],
@@ -87,14 +86,18 @@ describe("an invalid setting", () => {
   });
 
   it("is named by its variable if that sets it", async () => {
-    await expect(settings([], { STALEWATCH_CONCURRENCY: "x" })).rejects.toThrow(
-      /^invalid STALEWATCH_CONCURRENCY "x": /,
+    await expect(settings([], { STALEWATCH_KUBE_API_BURST: "x" })).rejects.toThrow(
+      /^invalid STALEWATCH_KUBE_API_BURST "x": /,
     );
   });
 
   it.each([
     ["typo.yaml", "sync-perid: 1m", /typo\.yaml: unknown key sync-perid: did you mean sync-period\?$/],
-    ["value.yaml", "concurrency: many", /^invalid concurrency in .*value\.yaml "many": use an integer from 1 to 1000$/],
+    [
+      "value.yaml",
+      "kube-api-burst: many",
+      /^invalid kube-api-burst in .*value\.yaml "many": use an integer from 1 to 10000$/,
+    ],
     ["twice.yaml", "context: [a, b]", /twice\.yaml: invalid context: use a single value$/],
     ["empty.yaml", "context:", /empty\.yaml: invalid context: use a single value$/],
     ["list.yaml", "- a\n- b", /list\.yaml is not a map: use the keys /],
@@ -144,7 +147,7 @@ it("is documented in docs/reference/flags.md", async () => {
   const missing = Object.values(runFlags as FlagTable)
     .map(nameOf)
     .filter((name) => !page.includes(name));
-  expect(missing).toEqual(["concurrency", "feature-gates"]);
+  expect(missing).toEqual([]);
   expect(page).toContain("| `--sync-period DURATION` | `STALEWATCH_SYNC_PERIOD` | `10h` |");
 });
 

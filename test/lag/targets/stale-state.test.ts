@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { ExpositionParser, type Target } from "../../../src/lag/targets/index.ts";
 import { noopLog, seededRandom } from "../../../src/library/base/index.ts";
 import { Controller } from "../../../src/library/controller/index.ts";
@@ -74,6 +74,7 @@ async function startScene({
   };
   const env = { clock, meter, log: noopLog, random: seededRandom(seed) };
   const connection = { ...cluster.connect(), transport };
+  const attach = vi.spyOn(controller, "attach");
   const manager = new Manager({ controllers: [controller], cluster: connection, statusBindAddress, env });
   const running = manager.run({ signal: new AbortController().signal });
   const urls = await manager.whenListening();
@@ -95,9 +96,9 @@ async function startScene({
 
   const trueLagMs = (version: string, at: number): number =>
     Math.max(0, at - (commits.find((commit) => commit.version > Number(version))?.at ?? at));
-  const informer = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps");
+  const informer = attach.mock.lastCall![0].cacheOf(resources.configMaps, scope);
   const sample = (): readonly Sample[] => {
-    const own = ownCacheView(informer!, clock.now());
+    const own = ownCacheView(informer, clock.now());
     const scraped = scraper.targets.caches().filter(({ resource }) => resource === "configmaps");
     return [
       {
@@ -123,10 +124,10 @@ async function startScene({
     changeOtherType: () => cluster.objects.create(resources.namespaces, { metadata: { name: "other" } }),
     /** Does what the gate does with a cache that blocks a key for 90 s. */
     async relist(): Promise<void> {
-      const { lists } = informer!;
-      informer!.relist("verification");
+      const { lists } = informer;
+      informer.relist("verification");
       await cluster.settle();
-      expect(informer!.lists).toBe(lists + 1);
+      expect(informer.lists).toBe(lists + 1);
     },
     /** Returns the samples of this time. */
     async run(seconds: number, writeEverySeconds: number = Infinity): Promise<readonly Sample[]> {

@@ -16,7 +16,7 @@ interface Stored {
   readonly metadata: { readonly managedFields: readonly { readonly manager: string }[] };
 }
 
-async function afterWrite(write: Write, options: Partial<ManagerOptions> = {}, ofClient?: { fieldManager?: string }) {
+async function afterWrite(write: Write, options: Partial<ManagerOptions> = {}) {
   await using cluster = await EmbeddedCluster.start();
   const client = new KubeClient({ transport: cluster.transport() });
   await client.patch(configMaps, REF, applying({ kept: "old", dropped: "old" }));
@@ -25,9 +25,7 @@ async function afterWrite(write: Write, options: Partial<ManagerOptions> = {}, o
   const controllers = [new Controller("maps", { for: configMaps, reconcile })];
   await using manager = new Manager({
     controllers,
-    ...(ofClient
-      ? { client: new KubeClient({ transport: cluster.transport(), ...ofClient }) }
-      : { cluster: cluster.connect() }),
+    cluster: cluster.connect(),
     env: { clock: cluster.clock },
     ...options,
   });
@@ -48,18 +46,6 @@ test.each([
   expect((await afterWrite(write)).managers).toEqual(["maps", "stalewatch"]);
   expect((await afterWrite(write, { fieldManager: "billing" })).managers).toEqual(["billing", "stalewatch"]);
 });
-
-test.each([
-  ["patch", patch, {}, { fieldManager: "own" }, "own"],
-  ["patch", patch, {}, {}, "maps"],
-  ["patch", patch, { fieldManager: "billing" }, { fieldManager: "own" }, "billing"],
-  ["apply", apply, {}, { fieldManager: "own" }, "maps"],
-])(
-  "a %s with the program's own client (case %#) has the name that 0.2.0 or the option gives it",
-  async (_, write, options, ofClient, name) => {
-    expect((await afterWrite(write, options, ofClient)).managers).toEqual([name, "stalewatch"]);
-  },
-);
 
 test("a raw apply patch changes and removes the fields that 0.2.0 has applied", async () => {
   const after = await afterWrite((write) => write.patch(configMaps, REF, applying({ kept: "new" })));

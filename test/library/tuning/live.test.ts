@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { Controller, defineInterval, Manager, resources } from "../../../src/index.ts";
 import { sleep } from "../../../src/library/base/index.ts";
+import { ControllerGroup } from "../../../src/library/controller/index.ts";
 import { KubeClient } from "../../../src/library/kube/index.ts";
 import { recommendLive } from "../../../src/library/tuning/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -25,9 +26,9 @@ it.each([
       return requeue.after(Poll);
     },
   });
-  const manager = new Manager({ controllers: [orders], client, syncPeriod: "1m", env });
+  const manager = new ControllerGroup({ controllers: [orders], syncPeriod: "1m" });
   const stop = new AbortController();
-  const running = manager.run({ signal: stop.signal });
+  const running = manager.run({ signal: stop.signal, client, env });
   await cluster.settle({ advance: 130_000 });
   expect(recommendLive(manager.status().controllers)).toMatchObject([{ limit, apply: expect.stringMatching(apply) }]);
   stop.abort();
@@ -40,11 +41,10 @@ it("gives the controllers of a Manager one period", async () => {
   const { clock, objects } = cluster;
   for (let at = 0; at < 50; at += 1) objects.create(resources.configMaps, { metadata: { name: `order-${at}` } });
   const env = { clock, random: () => 0.5 };
-  const client = new KubeClient({ transport: cluster.connect().transport, env });
   const controllers = Object.entries({ heavy: 1_000, light: 10 }).map(([name, ms]) => {
     return new Controller(name, { for: resources.configMaps, reconcile: () => sleep(clock, ms) });
   });
-  const manager = new Manager({ controllers, client, syncPeriod: "1m", env });
+  const manager = new Manager({ controllers, cluster: cluster.connect(), syncPeriod: "1m", env });
   const stop = new AbortController();
   const running = manager.run({ signal: stop.signal });
   await cluster.settle({ advance: 200_000 });

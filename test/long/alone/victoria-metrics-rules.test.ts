@@ -17,7 +17,7 @@ import { differencesOf } from "./victoria-metrics-rules/differences.ts";
 import { firedAlerts, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";
 import { KNOWN_DIFFERENCES } from "./victoria-metrics-rules/known-differences.ts";
 
-const file = ruleFile({ ...PORTABLE, unusedRules: false });
+const file = ruleFile(PORTABLE);
 /** vmalert adds its external labels to the result of every rule. */
 const EXTERNAL: Labels = { env: "prod" };
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);

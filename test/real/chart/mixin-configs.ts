@@ -2,7 +2,6 @@
 export const ONLY_OF_RULES: ReadonlySet<string> = new Set([
   "owner-labels",
   "keep-firing-for",
-  "unused-rules",
   "grafana-url",
   "runbook-url",
   "label",
@@ -19,7 +18,6 @@ export const MIXIN_CONFIGS: Readonly<Record<string, Readonly<Record<string, unkn
     "controller-selector": 'job!="stalewatch"',
     "native-histograms": false,
     "keep-firing-for": false,
-    "unused-rules": false,
     "owner-labels": ["team", "app.kubernetes.io/name", "3d"],
     "status-url": "https://status.example.com/",
     "grafana-url": "https://grafana.example.com/a&b",

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { Controller, type ReconcileWriter, writeEvidenceOf } from "../../../../src/library/controller/index.ts";
 import { resources, type Scope } from "../../../../src/library/kube/index.ts";
 import { Manager } from "../../../../src/library/manager/index.ts";
@@ -38,12 +38,13 @@ async function missingSeconds(act: Write, scope: Scope, delayMs: number, feature
   const transport = delayCacheWatches(cluster.transport(), cluster.clock, () => delay);
   const connection = { ...cluster.connect(), transport };
   const env = { clock: cluster.clock };
+  const attach = vi.spyOn(controller, "attach");
   await using manager = new Manager({ controllers: [controller], cluster: connection, featureGates, env });
   void manager.run({ signal: new AbortController().signal });
   await cluster.settle({ advance: 40_000 });
   expect(writes).toBe(1);
-  const cache = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps");
-  return Math.round((writeEvidenceOf(cache!)?.missingMs ?? 0) / 1_000);
+  const cache = attach.mock.lastCall![0].cacheOf(configMaps, scope);
+  return Math.round((writeEvidenceOf(cache)?.missingMs ?? 0) / 1_000);
 }
 
 describe("a write that its cache lacks", () => {

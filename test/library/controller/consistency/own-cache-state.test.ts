@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { noopLog, seededRandom } from "../../../../src/library/base/index.ts";
 import { Controller } from "../../../../src/library/controller/index.ts";
 import { resources } from "../../../../src/library/kube/index.ts";
@@ -39,6 +39,7 @@ async function startScene({ hasBookmarks = true, canList = true }: SceneOptions 
     if (!request.path.includes("configmaps")) return direct.exchange(request);
     return scene.canList ? delayed.exchange(request) : Promise.reject(new Error("connection refused"));
   };
+  const attach = vi.spyOn(controller, "attach");
   const manager = new Manager({
     controllers: [controller],
     cluster: { ...cluster.connect(), transport: { ...delayed, exchange } },
@@ -50,7 +51,7 @@ async function startScene({ hasBookmarks = true, canList = true }: SceneOptions 
   const running = manager.run({ signal: stop.signal });
   await cluster.settle();
   const series = async (): Promise<RegExpExecArray[]> => [...(await meter.scrape()).body.toString().matchAll(SERIES)];
-  const cache = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps")!;
+  const cache = attach.mock.lastCall![0].cacheOf(configMaps, {});
   let count = 0;
   return Object.assign(scene, {
     cluster,

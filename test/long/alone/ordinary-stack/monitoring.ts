@@ -27,7 +27,7 @@ export async function monitor(
     scrape_configs: [operators, apiServerJob(cluster)],
     alerting: { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] },
   };
-  const rules = await printed("rules", "--controller-only", "--unused-rules=false", ...SOONER);
+  const rules = await printed("rules", "--controller-only", ...SOONER);
   const prometheus = stack.use(await Prometheus.start({ tool: "prometheus-3", rules, config }));
   console.log(`Prometheus: ${prometheus.url}`);
   return { prometheus, notifications };

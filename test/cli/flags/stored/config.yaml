@@ -1,8 +1,8 @@
 # Paths are relative to the root of the project.
 namespace: [shop]
 watch: [v1/configmaps]
-limits: test/deprecated/cli-files/limits.yaml
-parents: [test/deprecated/cli-files/parents.yaml]
+limits: test/cli/flags/stored/limits.yaml
+parents: [test/cli/flags/stored/parents.yaml]
 sync-period: 10m
 feature-gates:
   StaleControllerConsistencyJob: false

@@ -1,5 +1,5 @@
 /** The former ids of each check, a number and a name, by its current id. Users may still type them, but output never has them. */
-const DEPRECATED_IDS: Readonly<Record<string, readonly [number: string, name: string]>> = {
+const OLD_IDS: Readonly<Record<string, readonly [number: string, name: string]>> = {
   "too-many-pods": ["R", "runaway"],
   "job-ignored": ["S01", "controller-has-not-touched-it"],
   "manager-inactive": ["S02", "managed-by-nobody"],
@@ -46,12 +46,12 @@ const DEPRECATED_IDS: Readonly<Record<string, readonly [number: string, name: st
 };
 
 const CURRENT_IDS: ReadonlyMap<string, string> = new Map(
-  Object.entries(DEPRECATED_IDS).flatMap(([id, names]) => {
+  Object.entries(OLD_IDS).flatMap(([id, names]) => {
     return names.filter((name) => name !== id).map((name) => [name.toLowerCase(), id] as const);
   }),
 );
 
-/** Returns the id that replaces a deprecated one, whatever its case. Undefined for any other text. */
-export function renamedCheck(deprecatedId: string): string | undefined {
-  return CURRENT_IDS.get(deprecatedId.toLowerCase());
+/** Returns the id that replaces an old one, whatever its case. Undefined for any other text. */
+export function renamedCheck(oldId: string): string | undefined {
+  return CURRENT_IDS.get(oldId.toLowerCase());
 }
