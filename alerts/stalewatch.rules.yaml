@@ -264,6 +264,29 @@ groups:
             Next: kubectl get --raw '/readyz?verbose'
   - name: stalewatch.jobs
     rules:
+      # When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets
+      # that when it restarts, so the rule keeps its own last value. The last line caps that time if its clock is
+      # ahead.
+      - record: cluster:stalewatch_installed:timestamp
+        expr: |-
+          min by (cluster) (
+            last_over_time(cluster:stalewatch_installed:timestamp[7d])
+            or stalewatch_installed_timestamp_seconds
+            or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+          )
+          and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
+      # The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their
+      # own.
+      - record: cause:stalewatch_explained:group
+        expr: |-
+          group by (cluster, check, cause) (
+            stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
+              stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]
+            ) == 1
+            or stalewatch_stuck_since_timestamp_seconds{check=~"kueue-suspended|kueue-quota-leak"} and on (cluster) last_over_time(
+              stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m]
+            )
+          )
       # The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An
       # alert continues while a restarted sidecar sees its problem, but has lost its age.
       - record: owner:stalewatch_internal_alert_since:min

@@ -154,6 +154,14 @@ generated: {
       "name": "stalewatch.jobs",
       "rules": [
         {
+          "record": "cluster:stalewatch_installed:timestamp",
+          "expr": "min by ({{ $.clusterLabel }}) (\n  last_over_time(cluster:stalewatch_installed:timestamp[7d])\n  or stalewatch_installed_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  or group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}) * (time() + 60)\n)\nand on ({{ $.clusterLabel }}) last_over_time(stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[3m])",
+        },
+        {
+          "record": "cause:stalewatch_explained:group",
+          "expr": "group by ({{ $.clusterLabel }}, check, cause) (\n  stalewatch_stuck_since_timestamp_seconds{cause=~\".+ controller\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) max_over_time(\n    stalewatch_cache_state{name=\"kube-controller-manager\", resource=~\"jobs|pods|cronjobs\", state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  ) == 1\n  or stalewatch_stuck_since_timestamp_seconds{check=~\"kueue-suspended|kueue-quota-leak\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) last_over_time(\n    stalewatch_controller_finding_since_timestamp_seconds{program=\"kueue\", check=\"no-answer\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  )\n)",
+        },
+        {
           "record": "owner:stalewatch_internal_alert_since:min",
           {{- if $.ownerLabels }}
           "expr": "label_replace(\n  min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by, label_{{ join ", label_" $.ownerLabels }}) (\n    (\n      stalewatch_finding_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n      or last_over_time(stalewatch_finding_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s])\n        unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n    )\n    or last_over_time(stalewatch_finding_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[1h])\n      and on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, check) stalewatch_finding_undated_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  ),\n  \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.+)\")\n>= on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\nunless on ({{ $.clusterLabel }}, check, cause) cause:stalewatch_explained:group",
