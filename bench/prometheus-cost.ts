@@ -33,6 +33,7 @@ interface Mixin {
 function mixinOf(checkout: string): Mixin {
   const print = (...args: readonly string[]): string =>
     execFileSync(process.execPath, [join(checkout, "bin/stalewatch.js"), ...args], { encoding: "utf8" });
+  // The last release has recording rules that nothing reads, unless they are turned off.
   const flags = print("rules", "--help").includes("--unused-rules") ? ["--unused-rules=false"] : [];
   const rules = parse(print("rules", ...flags)) as RuleFile;
   const names = Object.keys(GOALS).filter((name) => name !== "rules");

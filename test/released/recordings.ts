@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { fieldsIn, matchesIn } from "./names-in.ts";
+import { matchesIn } from "./matches-in.ts";
 import { ProfiledObjects } from "./profiled-objects.ts";
 import { controllerResults, type ControllersAnswer, type Finding, findingResults } from "./results.ts";
 import { RunningCommand } from "./running-command.ts";
@@ -25,37 +25,35 @@ interface Answer {
   }[];
 }
 
-/** Findings and caches in the recordings of the release, and the JSON fields of `replay`. */
+/** Findings and caches in the recordings of the release. */
 export async function recordings(workspace: Workspace): Promise<readonly string[]> {
-  const names: string[] = [];
+  const results: string[] = [];
   for (const name of readdirSync(workspace.path(RECORDINGS))) {
     const file = join(RECORDINGS, name);
     const until = new Date(endOf(workspace.path(file)) + AFTER_END_MS).toISOString();
     const flags = ["--until", until, ...OWNERS, ...THRESHOLDS, "-o", "json"];
     const answer = JSON.parse(await workspace.stalewatchOutput("replay", file, ...flags)) as Answer;
-    names.push(...resultsIn(answer).map((result) => `${name}: ${result}`));
-    names.push(...fieldsIn(answer).map((field) => `field ${field}`));
+    results.push(...resultsIn(answer).map((result) => `${name}: ${result}`));
   }
-  return names;
+  return results;
 }
 
-/** Controllers at the end of the recordings of the release, which contain their profiles, and the JSON fields for them. */
+/** Controllers at the end of the recordings of the release, which contain their profiles. */
 export async function recordedControllers(workspace: Workspace): Promise<readonly string[]> {
-  const names: string[] = [];
+  const results: string[] = [];
   for (const name of readdirSync(workspace.path(RECORDINGS))) {
     const flags = [join(RECORDINGS, name), ...THRESHOLDS, "-o", "json"];
     const replay = await workspace.stalewatchOutput("replay", ...flags);
     const { controllers, unread } = JSON.parse(replay) as { controllers: { final: ControllersAnswer }; unread: [] };
     const listed = JSON.parse(await workspace.stalewatchOutput("controllers", "-f", ...flags)) as ControllersAnswer;
-    names.push(
+    results.push(
       // A line of an unknown type is no error.
       `replay ${name}: ${unread.length} unread`,
       ...controllerResults(controllers.final).map((result) => `replay ${name}: ${result}`),
       ...controllerResults(listed).map((result) => `controllers -f ${name}: ${result}`),
-      ...fieldsIn({ controllers }).map((field) => `field ${field}`),
     );
   }
-  return names;
+  return results;
 }
 
 /** Lets the product write a recording into the folder of a new release. */

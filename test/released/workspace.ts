@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { copyFiles } from "./stored-files.ts";
 
 export const root: string = join(import.meta.dirname, "../..");
 
@@ -43,7 +42,7 @@ export class Workspace implements Disposable {
 
   constructor(product: Product, releaseFolder: string) {
     this.product = product;
-    copyFiles(releaseFolder, this.folder);
+    cpSync(releaseFolder, this.folder, { recursive: true });
     symlinkSync(join(product.project, "node_modules"), this.path("node_modules"));
     this.write("package.json", JSON.stringify({ private: true, type: "module" }));
     this.write(KUBECONFIG, "");

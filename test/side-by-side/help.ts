@@ -1,4 +1,4 @@
-import { matchesIn } from "../released/names-in.ts";
+import { matchesIn } from "../released/matches-in.ts";
 import type { Version } from "./version.ts";
 
 interface CommandHelp {

@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { loadAll } from "js-yaml";
 import { fieldCases } from "../field/field-cases.ts";
 import { recordingFiles } from "../field/recordings.ts";
+import { releases } from "../released/releases.ts";
 import { root } from "../released/workspace.ts";
 import type { Stage } from "./stage.ts";
 
@@ -42,7 +43,8 @@ function storedInput(path: string): readonly Input[] {
   const objects = isText ? objectsIn(path) : [];
   if (isText && objects.length === 0) return [];
   const settings = Object.entries(SETTINGS).flatMap(([flag, name]) => {
-    const files = [".", "../config"].map((folder) => join(dirname(path), folder, `${name}.yaml`));
+    const folders = [".", "../config", `${releases().at(-1)?.name}/config`];
+    const files = folders.map((folder) => join(dirname(path), folder, `${name}.yaml`));
     return files.filter((file) => existsSync(join(root, file))).map((file) => [flag, file] as const);
   });
   return [{ path, isRecording, objects, settings: Object.fromEntries(settings) }];

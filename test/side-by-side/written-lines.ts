@@ -3,7 +3,7 @@ import { globSync } from "node:fs";
 import { basename } from "node:path";
 import { type ESTree, parseSync, Visitor } from "vite";
 import { codeBlocks, codeSpans, documents, read, root } from "../docs/markdown.ts";
-import { matchesIn } from "../released/names-in.ts";
+import { matchesIn } from "../released/matches-in.ts";
 import type { Help } from "./help.ts";
 
 /** The arguments of `stalewatch`. */

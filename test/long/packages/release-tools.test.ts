@@ -7,8 +7,8 @@ import { describe, expect, it } from "vitest";
 import { folderOf } from "../../cluster/sources/files.ts";
 import { reserveDist } from "../../real/harness/locks.ts";
 import { packedProduct } from "../../real/harness/packed-product.ts";
-import { lostNames, PARTS } from "../../released/parts.ts";
-import { NAMES_FILE, readRelease, RELEASES_FOLDER } from "../../released/releases.ts";
+import { lostResults, PARTS } from "../../released/parts.ts";
+import { EXPECTED_FILE, readRelease, RELEASES_FOLDER } from "../../released/releases.ts";
 import { PACKAGE, type Product, productIn, root } from "../../released/workspace.ts";
 
 interface Break {
@@ -20,53 +20,13 @@ interface Break {
   /** Defaults to the first. */
   readonly release?: string;
   readonly part: string;
-  /** One of the lost names, or the error. */
+  /** One of the lost results, or the error. */
   readonly reported: string;
 }
 
 const COMMANDS = `${PACKAGE}/dist/cli/**/*.cjs`;
 
 const BREAKS: readonly Break[] = [
-  {
-    what: "a removed export",
-    files: `${PACKAGE}/dist/patterns.js`,
-    from: /\bnextAction\b,?/g,
-    to: "",
-    part: "exports",
-    reported: "value stalewatch/patterns nextAction",
-  },
-  {
-    what: "a removed type",
-    files: `${PACKAGE}/dist/patterns.d.ts`,
-    from: /type DueRun\b,?/g,
-    to: "",
-    part: "exports",
-    reported: "type stalewatch/patterns DueRun",
-  },
-  {
-    what: "a renamed option of the library",
-    files: `${PACKAGE}/dist/**/*.d.ts`,
-    from: "healthProbeBindAddress",
-    to: "probeAddress",
-    part: "programs",
-    reported: "healthProbeBindAddress",
-  },
-  {
-    what: "a renamed flag",
-    files: COMMANDS,
-    from: "--step DURATION",
-    to: "--every DURATION",
-    part: "commands",
-    reported: "flag replay --step",
-  },
-  {
-    what: "a renamed metric",
-    files: COMMANDS,
-    from: "stalewatch_stuck_objects",
-    to: "stalewatch_stuck",
-    part: "routes",
-    reported: "metric stalewatch_stuck_objects gauge",
-  },
   {
     what: "a field of recordings that is no longer read",
     files: COMMANDS,
@@ -100,40 +60,13 @@ const BREAKS: readonly Break[] = [
     reported: "uses .priorityClassName",
   },
   {
-    what: "a changed parameter of a method that no program calls",
-    files: `${PACKAGE}/dist/**/*.d.ts`,
-    from: "rollback(version: string)",
-    to: "rollback(version: number)",
-    release: "9d027f4",
-    part: "declarations",
-    reported: "stalewatch/testing (it: FaultControl): { rollback(version: string): void; } => it",
-  },
-  {
     what: "a refused key of profiles",
     files: COMMANDS,
     from: /\bprovesWatch\b/g,
     to: "showsWatch",
     release: "9d027f4",
-    part: "dumps",
+    part: "evaluation",
     reported: "provesWatch",
-  },
-  {
-    what: "a renamed field of the Go package",
-    files: `${PACKAGE}/go/stalewatch/*.go`,
-    from: "MeasureOnly",
-    to: "DryRun",
-    release: "0.5.0",
-    part: "goPackage",
-    reported: "field Gate.MeasureOnly",
-  },
-  {
-    what: "a renamed label of the Go package",
-    files: `${PACKAGE}/go/stalewatch/*.go`,
-    from: '"resource", "write")',
-    to: '"resource", "kind")',
-    release: "0.5.0",
-    part: "goPackage",
-    reported: "metric stalewatch_stale_sync_timeouts_total{write}",
   },
 ];
 
@@ -161,37 +94,38 @@ describe("the check of a release", () => {
   it.for(BREAKS)("fails for $what", async ({ files, from, to, release: name = "1b75fa5", part, reported }) => {
     const release = readRelease(join(RELEASES_FOLDER, name));
     const product = copyOfProduct();
-    expect(await lostNames(product, release, part)).toEqual([]);
+    expect(await lostResults(product, release, part)).toEqual([]);
     for (const file of globSync(join(product.project, files))) {
       writeFileSync(file, readFileSync(file, "utf8").replaceAll(from, to));
     }
-    expect(await lostNames(product, release, part).catch(String)).toContain(reported);
+    expect(await lostResults(product, release, part).catch(String)).toContain(reported);
   });
 });
 
 describe("scripts/freeze-release.ts", () => {
   it("freezes a release that the product keeps", async () => {
-    const folder = join(copyOfReleases(), "next");
+    const folder = join(copyOfReleases(), "99.0.0");
     await freezeRelease(folder);
-    expect(readdirSync(folder).toSorted()).toEqual(["config", "dumps", "programs", "recordings", "state-dir"]);
+    expect(readdirSync(folder).toSorted()).toEqual(["config", "expected.json", "recordings", "state-dir"]);
     const release = readRelease(folder);
     const recorded = ["image-pull ImagePullBackOff Job/pull ", "silenced until", "missing-job", "kcm jobs"];
-    for (const result of recorded) expect(release.names["recordings"]?.join("\n")).toContain(result);
-    expect(release.names["settings"]).toEqual([
+    for (const result of recorded) expect(release.expected["recordings"]?.join("\n")).toContain(result);
+    expect(release.expected["settings"]).toEqual([
       expect.stringMatching(/^job-failed .* since 2026-01-02T03:00/),
+      expect.stringMatching(/^query with /),
       expect.stringMatching(/^uncounted-pods since 2026-01-02T03:0/),
     ]);
     for (const part of PARTS) {
-      expect(release.names[part]?.length, part).toBeGreaterThan(0);
-      expect(await lostNames(productIn(packedProduct().project), release, part), part).toEqual([]);
+      expect(release.expected[part]?.length, part).toBeGreaterThan(0);
+      expect(await lostResults(productIn(packedProduct().project), release, part), part).toEqual([]);
     }
   });
 
   it("does not overwrite a release", async () => {
     const parent = copyOfReleases();
     await expect(freezeRelease(join(parent, "0.6.0"))).rejects.toThrow("already exists");
-    expect(readFileSync(join(parent, NAMES_FILE), "utf8")).toBe(
-      readFileSync(join(RELEASES_FOLDER, NAMES_FILE), "utf8"),
+    expect(readFileSync(join(parent, "0.6.0", EXPECTED_FILE), "utf8")).toBe(
+      readFileSync(join(RELEASES_FOLDER, "0.6.0", EXPECTED_FILE), "utf8"),
     );
   });
 });
