@@ -54,18 +54,15 @@ As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` a
 Settings files and annotations accept these formats too. The annotation \`stalewatch.dev/silence\` also accepts a date
 such as \`2026-06-01\`, which means 00:00 UTC on that day.
 
-You can paste values from a document or a chat: Stalewatch treats curly quotes around a value as straight quotes, and a
-no-break space next to a value as a normal space.
-
 ${entries.map((entry) => commandSection(entry, rows, topics)).join("\n")}
 ${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`).join("\n")}
 ## Settings files
 
 These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` and \`--controllers\`.
 
-- A file may be in UTF-8 or UTF-16, with or without a byte order mark, and with any line endings.
-- If you paste the YAML, Stalewatch ignores a shell prompt, a Markdown code fence and extra indentation around it.
-  You cannot indent with tabs.
+- A file may be in UTF-8, or in UTF-16 with a byte order mark, and may have any line endings.
+- Indent with ordinary spaces, and use straight quotes. An error names the line of a tab, a no-break space, a curly
+  quote, a shell prompt or a code fence.
 - The file of \`--config\` must have a single YAML document. The other files may have several documents, whose lists are
   joined. Empty documents are ignored.
 - Stalewatch warns about a name that probably matches nothing, and prints where the name is. Examples are the namespace

@@ -33,11 +33,6 @@ export function withLongFlags(args: readonly string[], flags: FlagTable): readon
   const [left, words] = [args.toReversed(), [] as string[]];
   for (let word = left.pop(); word !== undefined; word = left.pop()) {
     if (word === "--") return [...words, word, ...left.toReversed()];
-    // A shell does not split a command that was copied from a web page at its no-break spaces.
-    if (/^--?[\w-]+\u00a0/.test(word)) {
-      left.push(...word.split("\u00a0").filter(Boolean).toReversed());
-      continue;
-    }
     const isShort = /^-[^-]/.test(word);
     const flag = flagOf(isShort ? word.slice(0, 2) : word, flags);
     words.push(flag ? `--${nameOf(flag)}${valueOf(flag, isShort ? word.slice(2) : "", left)}` : word);

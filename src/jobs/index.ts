@@ -21,6 +21,6 @@ export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./
 export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
 export { alertInfo, alertSinceWith, findingLabelsWith, jobsMetrics } from "./metrics.ts";
-export { isMissing, isNarrow } from "./selection.ts";
+export { isMissing } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
 export { lastPodIn } from "./last-events.ts";

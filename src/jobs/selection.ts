@@ -40,11 +40,6 @@ interface EvaluatedJobs {
 
 const MAX_PENDING = 20;
 
-/** Whether the query selects by more than namespaces. */
-export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
-  return selector !== undefined || name !== undefined || owner !== undefined;
-}
-
 /** Returns the findings and counts of the objects that a query selects by pod, owner, name, labels or namespace. Throws `BAD_SELECTOR`. */
 export function select(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQuery): SelectedJobs {
   const { findings, ...selected } = selectAll(source, evaluated, query);

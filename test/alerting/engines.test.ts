@@ -70,7 +70,6 @@ it("gives a query no label that an alert may lack without a default, because vma
 it("compares no recorded series with its last minute, because in vmalert both are the same sample", () => {
   const expressions = ruleFile().groups.flatMap(({ rules }) => rules.map(({ expr }) => expr));
   const shifted = expressions.flatMap((expr) => expr.match(/[\w:]+(?= offset 1m\b)/g) ?? []);
-  expect(shifted).toContain("stale_sync_skips_total");
   expect(shifted.filter((metric) => metric.includes(":"))).toEqual([]);
 });
 

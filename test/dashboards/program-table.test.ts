@@ -342,14 +342,13 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       ]);
     });
 
-    it("shows a stale cache without a reason, or with one from a later release", () => {
-      expect(statuses(program("lagging"))).toEqual(["orders | Cache lagging (orange)"]);
+    it("shows a stale cache with a reason that it does not know", () => {
       expect(rowsOf(TABLE, staleBecause("stalled", "novel"))).toMatchObject([{ [WHY]: "jobs cache: novel" }]);
     });
 
     it.each(["former", "previous"])("shows a process that was called %s under its new name", (name) => {
       const former = until(10, on(ORDERS, [steady("stalewatch_program_info", { program: name }, 1)]));
-      expect(statuses([...former, ...program("stalled")])).toEqual(["orders | Cache stalled (red)"]);
+      expect(statuses([...former, ...staleBecause("stalled", "silent")])).toEqual(["orders | Cache stalled (red)"]);
     });
 
     it("follows a program that pushes its metrics from one instance to the next", () => {

@@ -130,7 +130,7 @@ export const parsers: Readonly<Record<string, Parser>> = {
       `${JSON.stringify(job)}\n${JSON.stringify({ type: "ADDED", object: job })}\n`,
       stringify(list, { indentSeq: false, aliasDuplicateObjects: false }),
       stringify(list),
-      `$ kubectl get job export -o yaml\n\`\`\`\n${stringify(job)}---\n${stringify(job)}\`\`\`\n`,
+      `Warning: old\n${stringify(job)}---\n${stringify(job)}`,
     ],
     tokens: [
       ...JSON_TOKENS,

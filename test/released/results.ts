@@ -14,7 +14,7 @@ interface Named {
   readonly name: string;
 }
 
-export interface ControllerRow {
+interface ControllerRow {
   readonly name: string;
   readonly program: string;
   readonly status: string;

@@ -7,7 +7,7 @@ import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { KUBECONFIG, type Workspace } from "./workspace.ts";
 
 const POD_SPEC = { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] };
-export const JOB_SPEC: object = { template: { spec: POD_SPEC } };
+const JOB_SPEC: object = { template: { spec: POD_SPEC } };
 
 export const RUNS: Readonly<Record<"group" | "version" | "kind" | "resource", string>> = {
   group: "example.com",

@@ -1,5 +1,4 @@
-import { existsSync } from "node:fs";
-import { bareValue, isRecord } from "../../library/base/index.ts";
+import { isRecord } from "../../library/base/index.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 
 export interface Sources {
@@ -43,18 +42,10 @@ function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | 
   if (flag.only === "file") return undefined;
   const name = nameOf(flag);
   const option = options[attributeOf(name)];
-  if (option !== undefined) return { texts: [option].flat().map(String).map(asMeant), where: `--${name}` };
+  if (option !== undefined) return { texts: [option].flat().map(String), where: `--${name}` };
   const variable = variableOf(flag);
   const text = variable === undefined ? undefined : env[variable];
-  return text === undefined || text === "" ? undefined : { texts: [asMeant(text)], where: variable ?? "" };
-}
-
-/**
- * Strips the curly quotes and no-break spaces that the shell passes on when a command is pasted from a document, unless
- * the text names an existing file.
- */
-function asMeant(text: string): string {
-  return /[^ -~\r\n]/.test(text) && !existsSync(text) ? bareValue(text) : text;
+  return text === undefined || text === "" ? undefined : { texts: [text], where: variable ?? "" };
 }
 
 /** `--sync-period` is STALEWATCH_SYNC_PERIOD. */
@@ -64,7 +55,7 @@ export function variableOf(flag: Flag<unknown>): string | undefined {
 
 function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }: UserValue): readonly string[] {
   if (!repeatable || only === "file" || isMap) return texts;
-  return texts.flatMap((text) => split?.(text) ?? text.split(",").map(bareValue)).filter(Boolean);
+  return texts.flatMap((text) => split?.(text) ?? text.split(",").map((item) => item.trim())).filter(Boolean);
 }
 
 async function readConfigFile(

@@ -8,7 +8,6 @@ import {
   oneLine,
   readText,
   recordsIn,
-  withoutPaste,
 } from "../../library/base/index.ts";
 import { readBody } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
@@ -92,7 +91,7 @@ function jobsInLines(text: string, source: string): readonly NamedJob[] {
 
 function jobsInManifests(text: string, source: string): readonly NamedJob[] {
   const errorFor = (problem: string, remedy: string): Error => new UsageError(`${source} ${problem}`, remedy);
-  const documents = recordsIn(parseManifests(withoutPaste(text), errorFor, true));
+  const documents = recordsIn(parseManifests(text, errorFor, true));
   const objects = documents.flatMap((one) => ("items" in one ? recordsIn(itemsOfList(one)) : one));
   return objects.filter(isJob).map(({ metadata }) => {
     const { name, namespace } = isRecord(metadata) ? metadata : {};

@@ -1,7 +1,7 @@
 // Reads manifests as kubectl does, for `wait` and `race`.
 import { CORE_SCHEMA, defineScalarTag, loadAll, mergeTag, NOT_RESOLVED, Schema } from "js-yaml";
 import { type Document, isCollection, parseAllDocuments, visit } from "yaml";
-import { isRecord, type Json, yamlProblem } from "../../library/base/index.ts";
+import { firstForeignLine, isRecord, type Json, yamlProblem } from "../../library/base/index.ts";
 import { asExactJson, MAY_BE_NUMBER, readNumber } from "./manifest-numbers.ts";
 
 type ErrorFor = (problem: string, remedy: string) => Error;
@@ -23,6 +23,8 @@ const BLOCK_OR_QUOTED = new RegExp(`${BLOCK_VALUE}|${QUOTED_VALUE}`, "gm");
  * With `keepsWords`, a word such as `no` stays text, for a caller that reads only names.
  */
 export function parseManifests(text: string, errorFor: ErrorFor, keepsWords: boolean = false): readonly unknown[] {
+  const foreign = firstForeignLine(text);
+  if (foreign) throw errorFor(`line ${foreign.line} ${foreign.problem}`, foreign.remedy);
   const scalars = keepsWords ? [] : OLD_SCALARS;
   try {
     return parseStrictly(text, scalars) ?? parseLeniently(text, scalars);

@@ -2,57 +2,22 @@ import { closeSync, createReadStream, fstatSync, openSync, readSync } from "node
 import { stat } from "node:fs/promises";
 import { TextDecoder } from "node:util";
 
-/** The encoding is chosen by this many bytes. */
-const START_BYTES = 64;
 const CHUNK_BYTES = 64 * 1_024;
 
-/**
- * Decodes a file chunk by chunk: UTF-8, or UTF-16 in either byte order, with or without a byte order mark. All lines end with "\n", also
- * if the file has CRLF or CR. Invalid bytes become U+FFFD.
- */
-export class FileDecoder {
-  #decoder: TextDecoder | undefined;
-  #start: Uint8Array = new Uint8Array();
-  #endsWithReturn = false;
-
-  /** Returns the text that this chunk completes. */
-  add(chunk: Uint8Array): string {
-    if (this.#decoder) return this.#normalized(this.#decoder.decode(chunk, { stream: true }));
-    this.#start = Buffer.concat([this.#start, chunk]);
-    if (this.#start.length < START_BYTES) return "";
-    this.#decoder = new TextDecoder(encodingOf(this.#start));
-    return this.add(this.#start);
-  }
-
-  /** Returns the rest of the text. */
-  end(): string {
-    return this.#normalized(this.#decoder?.decode() ?? new TextDecoder(encodingOf(this.#start)).decode(this.#start));
-  }
-
-  #normalized(text: string): string {
-    if (text === "") return text;
-    const rest = this.#endsWithReturn && text.startsWith("\n") ? text.slice(1) : text;
-    this.#endsWithReturn = text.endsWith("\r");
-    // Joined files have a byte order mark in the middle.
-    return (rest.includes("\r") ? rest.replaceAll(/\r\n?/g, "\n") : rest).replaceAll("\uFEFF", "");
-  }
+/** Returns a decoder for a file that starts with these bytes: UTF-16 after its byte order mark, as PowerShell writes it, or else UTF-8. */
+export function decoderFor([first, second]: Uint8Array): TextDecoder {
+  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le");
+  return new TextDecoder(first === 0xfe && second === 0xff ? "utf-16be" : "utf-8");
 }
 
-function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return "utf-16be";
-  // In UTF-16, one byte of each ASCII character is zero.
-  const start = bytes.subarray(0, START_BYTES);
-  const zerosAt = (parity: number): number => start.filter((byte, index) => byte === 0 && index % 2 === parity).length;
-  const [even, odd] = [zerosAt(0), zerosAt(1)];
-  if (even === 0 && odd > start.length / 4) return "utf-16le";
-  return odd === 0 && even > start.length / 4 ? "utf-16be" : "utf-8";
+/** Ends lines with "\n", and removes the byte order marks of files that `cat` has joined. A final CR stays, because its LF may follow. */
+export function withPlainLines(text: string): string {
+  return text.replaceAll(/\r\n|\r(?!$)/g, "\n").replaceAll("\uFEFF", "");
 }
 
-/** Decodes a whole file, as `FileDecoder` does. */
+/** Decodes a whole file. Invalid bytes become U+FFFD. */
 export function decodeText(bytes: Uint8Array): string {
-  const decoder = new FileDecoder();
-  return decoder.add(bytes) + decoder.end();
+  return withPlainLines(decoderFor(bytes).decode(bytes)).replace(/\r$/, "\n");
 }
 
 /**
@@ -75,15 +40,14 @@ export function readTextSync(path: string, maxBytes: number): string {
   try {
     requireSize(fstatSync(file).size, maxBytes);
     const chunk = Buffer.alloc(CHUNK_BYTES);
-    const decoder = new FileDecoder();
-    let text = "";
+    const chunks: Buffer[] = [];
     let size = 0;
     for (let read = readSync(file, chunk); read > 0; read = readSync(file, chunk)) {
       size += read;
       requireSize(size, maxBytes);
-      text += decoder.add(chunk.subarray(0, read));
+      chunks.push(Buffer.from(chunk.subarray(0, read)));
     }
-    return text + decoder.end();
+    return decodeText(Buffer.concat(chunks));
   } finally {
     closeSync(file);
   }

@@ -1,4 +1,5 @@
 // Text from outside, such as names of objects and messages of other processes, may contain anything.
+import { stripVTControlCharacters } from "node:util";
 
 /** Control characters, format characters such as marks for the writing direction and zero-width characters, and line separators. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
@@ -12,6 +13,11 @@ export function oneLine(text: string): string {
     if (char === "\n" || char === "\t") return " ";
     return `\\x${(char.codePointAt(0) ?? 0).toString(16).padStart(2, "0")}`;
   });
+}
+
+/** Removes colors and other sequences for a terminal. */
+export function withoutEscapes(text: string): string {
+  return text.includes("\u001B") ? stripVTControlCharacters(text) : text;
 }
 
 /** `JSON.stringify` already escapes the other control characters. Line breaks are between values. */

@@ -31,7 +31,7 @@ export function nextAction(options: NextActionOptions, now: number): NextAction 
   return { requeue: Requeue.after(interval, Math.max(at - now, 0)) };
 }
 
-export function earliestRun(options: NextActionOptions, now: number): DueRun | undefined {
+function earliestRun(options: NextActionOptions, now: number): DueRun | undefined {
   const { startNow = [], due, backoffs = [], inputChangePending = false } = options;
   let runs: readonly DueRun[] = [
     ...startNow.map((op) => ({ op, at: Number.NEGATIVE_INFINITY, interval: RetryBase, readsInputs: false })),

@@ -5,6 +5,7 @@ import { watchCache, watchCacheLag } from "../cases/api-server.ts";
 import { stuck } from "../cases/jobs.ts";
 import { staleCache } from "../cases/own-caches.ts";
 import { noAnswer } from "../cases/rivals.ts";
+import { withDecisions } from "../decided.ts";
 import type { FiredAlert, Series } from "../evaluate.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { OPERATOR, series, sidecar } from "../rule-case.ts";
@@ -154,7 +155,7 @@ function describeAlerts(fired: readonly FiredAlert[]): string[] {
 
 describe.skipIf(promtoolMissing)("the alerts that fire", () => {
   const cases = Object.entries(CASES).map(([name, [own, ...expected]], index) => {
-    return { name, index, expected, series: [sidecar, ...own] };
+    return { name, index, expected, series: withDecisions([sidecar, ...own]) };
   });
   let fired: FiredAlert[][];
 

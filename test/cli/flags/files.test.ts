@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { fileFlags } from "../../../src/cli/flags/files.ts";
 import { runFlags, type RunSettings } from "../../../src/cli/flags/run.ts";
 import { readSettings } from "../../../src/cli/flags/settings.ts";
-import { FILE_FORMS } from "../../file-forms.ts";
+import { PASTED_FORMS, SAVED_FORMS } from "../../file-forms.ts";
 import { folderOf } from "../../cluster/sources/files.ts";
 
 type FileFlag = keyof typeof FILES;
@@ -30,10 +30,8 @@ const changed = (flag: FileFlag, from: string, to: string) => [flag, `#\n${FILES
 
 describe("a settings file", () => {
   it.each<readonly [string, (text: string) => string | Uint8Array]>([
-    ...FILE_FORMS,
+    ...SAVED_FORMS,
     ["separators around it", (text) => `---\n# A comment\n---\n${text}---\n`],
-    ["no-break spaces", (text) => text.replaceAll(" ", "\u00a0").replaceAll("\n", "\u00a0\n")],
-    ["curly quotes", (text) => text.replaceAll(/: '?([^'\n]+)'?$/gm, ": “$1”")],
     ["tabs around values", (text) => text.replaceAll(/: (.*)/g, ":\t$1\t")],
   ])("means the same with %s", async (_, convert) => {
     for (const flag of FLAGS) {
@@ -44,17 +42,21 @@ describe("a settings file", () => {
     }
   });
 
-  it("may have commas and comments next to curly quotes", async () => {
-    const { settings } = await read("config", "namespace: [“a”, ‘b’] # “c”\ncontext: “it's: a, b” # d");
-    expect(settings).toMatchObject({ namespaces: ["a", "b"], context: "it's: a, b" });
+  it.each(PASTED_FORMS)("with %s gets an error that names the cause", async (_, save, error) => {
+    for (const flag of FLAGS) await expect(read(flag, save(FILES[flag]))).rejects.toThrow(error);
   });
+
+  it.each(["context: “a”", "namespace: [a, ‘b’]", "context: a\u00a0", "context: \u00a0a", "context: a\u200b"])(
+    "is rejected with %j, which would match nothing",
+    async (line) => {
+      await expect(read("config", `max-series: 1\n${line}`)).rejects.toThrow("line 2 has curly quotes or an invisible");
+    },
+  );
 
   it.each([
     ['"“a”:\u00a0b"', "“a”:\u00a0b"],
     ["|-\n  “a”:\u00a0b", "“a”:\u00a0b"],
     ["a\u00a0b, “c”, d", "a\u00a0b, “c”, d"],
-    ["“a”, b", "“a”, b"],
-    ["a:\u00a0b", "a:\u00a0b"],
   ])("keeps the typography in the text %j", async (value, context) => {
     expect((await read("config", `context: ${value}`)).settings).toMatchObject({ context });
   });
@@ -67,7 +69,7 @@ describe("a settings file", () => {
   it("loses no document", async () => {
     const { settings } = await read("thresholds", `${FILES.thresholds}---\n${FILES.thresholds}`);
     expect(settings.thresholds).toHaveLength(2);
-    await expect(read("config", "context: a\n---\nconcurrency: 2")).rejects.toThrow("line 3 starts a second document");
+    await expect(read("config", "context: a\n---\nmax-series: 2")).rejects.toThrow("line 3 starts a second document");
   });
 
   it("keeps the spelling of numbers, and the meaning of switches and zero", async () => {
@@ -130,15 +132,4 @@ it.each([
   const paths = names.map((name) => join(folder, name));
   const { files } = await readSettings(fileFlags, { options: { filename: [paths.join(",")] }, env: {} });
   expect(files).toEqual(paths);
-});
-
-it("takes flags and variables as they are copied from a document", async () => {
-  const options = { namespace: ["“shop”,\u00a0‘batch’"], syncPeriod: "“1\u00a0Day”", traceNoop: "True" };
-  const settings = await readSettings<RunSettings>(runFlags, { options, env: { STALEWATCH_CONTEXT: "demo\u00a0" } });
-  expect(settings).toMatchObject({
-    namespaces: ["shop", "batch"],
-    syncPeriodMs: 86_400_000,
-    traceNoop: true,
-    context: "demo",
-  });
 });

@@ -61,8 +61,3 @@ it("says that a silence is on the pods instead of the Job", async () => {
   );
   expect(out + err).toContain("image-pull is silenced on the pod only: annotate the Job or its owner");
 });
-
-it("splits flags at no-break spaces", async () => {
-  const { code, out } = await run(["jobs", "--output\u00a0JSON\u00a0-A", "--thresholds"], [], [done]);
-  expect([code, JSON.parse(out)]).toMatchObject([0, { findings: [] }]);
-});

@@ -2,35 +2,21 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { parse } from "yaml";
-import { decodeText, FileDecoder, readText, readTextSync, withoutPaste } from "../../../src/library/base/index.ts";
-import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
+import { decodeText, firstForeignLine, readText, readTextSync } from "../../../src/library/base/index.ts";
+import { SAVED_FORMS } from "../../file-forms.ts";
 
-const TEXT = "name: Zoë 🚀\nlist:\n- a: 1\n  b: 2\nmap:\n  text: long enough to be more than the start of the file\n";
+const TEXT = "name: Zoë 🚀\nlist:\n- a: 1\n  b: 2\n";
 
 describe("the text of a file", () => {
-  it.each(SAVED_FORMS)("is the same with %s, however short it is and wherever its chunks end", (_, save) => {
-    const decoder = new FileDecoder();
-    const text = Array.from(save(TEXT), (byte) => decoder.add(Uint8Array.of(byte))).join("") + decoder.end();
-    expect(text.trimEnd()).toBe(TEXT.trimEnd());
+  it.each(SAVED_FORMS)("is the same with %s", (_, save) => {
+    expect(decodeText(save(TEXT)).trimEnd()).toBe(TEXT.trimEnd());
     expect(decodeText(save("a\n")).trimEnd()).toBe("a");
   });
 
-  it.each(FILE_FORMS)("has the same YAML and JSON with %s", (_, save) => {
-    const value: unknown = parse(TEXT);
-    expect(parse(withoutPaste(decodeText(save(TEXT))))).toEqual(value);
-    expect(JSON.parse(withoutPaste(decodeText(save(JSON.stringify(value, undefined, 2)))))).toEqual(value);
-  });
-
-  it("keeps the numbers of lines, and values that look like a paste", () => {
-    const content = "script: |\n  $ kubectl get jobs\n  ```\n  Warning: old\n  # done\nk: 5$ each\n";
-    expect(withoutPaste(`$ cat file\n${content}`)).toBe(`\n${content}`);
-    expect(withoutPaste(content.replaceAll(/^(?=.)/gm, "   "))).toBe(content);
-  });
-
-  it("keeps errors of kubectl and quoted lines, for the parser to report", () => {
-    const text = "Error from server (Forbidden): pods is forbidden\n> kind: Job\n";
-    expect(withoutPaste(text)).toBe(text);
+  it("has no foreign line if only its values look pasted", () => {
+    const values = "script: |\n  $ kubectl get jobs\n  ```\n  \u00A0x\nk: 5$ each\nkubectl: a\nann@example.com: 5$\n";
+    expect(firstForeignLine(`%YAML 1.2\n---\n${values}`)).toBeUndefined();
+    expect(firstForeignLine(`${values}$ `)).toMatchObject({ line: 8 });
   });
 });
 

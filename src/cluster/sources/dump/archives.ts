@@ -23,26 +23,21 @@ export function archiveFormat(start: string): "tar" | "zip" | undefined {
 /** Two blocks of zeros end a tar archive. Some programs write only one. */
 const TAR_END: Buffer = Buffer.alloc(512);
 
-/** Yields the files of a tar archive. Throws where it is damaged, after the files before that. */
+/** Yields the files of a tar archive. Throws if it is damaged. */
 export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { extract } = await import("tar-stream");
   const entries = extract();
-  // A failed stream drops its buffered data, so hold the error back until the earlier files have been read.
-  let failure: Error | undefined;
-  async function* untilFailure(): Bytes {
-    try {
-      let last = Buffer.alloc(0);
-      for await (const chunk of bytes) {
-        last = Buffer.concat([last, chunk.subarray(-TAR_END.length)]).subarray(-TAR_END.length);
-        yield chunk;
-      }
-      if (!last.equals(TAR_END)) failure = new Error("unexpected end of file");
-    } catch (error) {
-      failure = error as Error;
+  // tar-stream doesn't notice if an archive was cut between two files.
+  async function* whole(): Bytes {
+    let last = Buffer.alloc(0);
+    for await (const chunk of bytes) {
+      last = Buffer.concat([last, chunk.subarray(-TAR_END.length)]).subarray(-TAR_END.length);
+      yield chunk;
     }
+    if (!last.equals(TAR_END)) throw new Error("unexpected end of file");
   }
   // The iteration throws the errors of the archive.
-  pipeline(Readable.from(untilFailure()), entries as unknown as NodeJS.WritableStream, () => {});
+  pipeline(Readable.from(whole()), entries as unknown as NodeJS.WritableStream, () => {});
   for await (const entry of entries) {
     const { name, type, mtime, linkname } = entry.header;
     if (type === "directory") continue; // has no content, whatever its size says
@@ -54,7 +49,6 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
     if (type === "symlink") yield { path: name, modifiedMs: undefined, link: linkname ?? "", open: () => content };
     for await (const _ of content); // the next file comes after the rest of this one
   }
-  if (failure) throw failure;
 }
 
 /** A zip archive's directory is at its end, so unless it's a file on disk, we have to buffer it, up to this size. */

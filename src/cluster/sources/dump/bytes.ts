@@ -15,16 +15,18 @@ interface PeekedBytes {
   readonly bytes: Bytes;
   /** Releases the source. Call it even if you have read nothing. */
   readonly close: () => Promise<void>;
-  /** Whether it holds the xz decoder, which reads one stream at a time, and so is busy until `close`. */
-  readonly usesXz?: boolean;
   readonly isCompressed?: boolean;
 }
 
-/** Decompresses gzip and xz, whatever the file is named. Of a truncated file, it yields all that is there, and then throws. */
+/**
+ * Decompresses gzip and xz, whatever the file is named. Of a truncated file, it yields all that is there, and then
+ * throws. Node's stream alone would drop its last output, which is the newest part of a recording that is still being
+ * written.
+ */
 export async function decompressed(source: Bytes, { xz = true }: { readonly xz?: boolean } = {}): Promise<PeekedBytes> {
   const file = await peek(source);
   if (file.start.startsWith("\u001f\u008b")) return { ...(await peek(fromGzip(file.bytes))), isCompressed: true };
-  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true, usesXz: true } : file;
+  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true } : file;
 }
 
 async function* fromGzip(bytes: Bytes): Bytes {

@@ -24,8 +24,7 @@ import { type DecodeResult, UidRepairer, lacksStatus, NO_STATUS, usablePart, wit
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
-import { isEllipsis, SHORTENED } from "./ellipsis.ts";
-import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
+import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, SHORTENED, TypeIndex } from "./format.ts";
 import { isOtherTypeInBundle, itemsOf, type ItemType, inferType, uncollectedKindOf } from "./item-types.ts";
 import { keptFields } from "./kept-fields.ts";
 import { describeNote, type DumpNote, DumpNotes } from "./notes.ts";
@@ -277,7 +276,7 @@ export class Dump {
   }
 
   #add(position: DumpPosition, value: unknown, list: unknown, depth: number): void {
-    if (!isRecord(value)) return this.#noteUnknown(position, value, isEllipsis(value) ? SHORTENED : "is not an object");
+    if (!isRecord(value)) return this.#noteUnknown(position, value, "is not an object");
     const json = withApiKeys(value);
     const items = depth < MAX_LIST_DEPTH ? itemsOf(json) : undefined;
     if (items) return this.#addItems(position, items, json, depth);

@@ -1,4 +1,4 @@
-import { decodeText, isRecord, withoutPaste } from "../../../library/base/index.ts";
+import { decodeText, isRecord } from "../../../library/base/index.ts";
 import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../../../library/kube/index.ts";
 import { MAX_DEPTH } from "../../expressions/index.ts";
 import type { Bytes } from "./bytes.ts";
@@ -30,6 +30,11 @@ export const TOO_LONG: string = `contains an object larger than ${MAX_OBJECT_LEN
 export const TOO_MANY_VALUES = "contains an object with more than a million values, which is skipped";
 export const TOO_DEEP: string = `contains an object nested deeper than ${MAX_DEPTH} levels, which is skipped`;
 
+/** What people put in place of the lines that they leave out, such as `...`, `[...]` and `<snip>`. */
+export const ELLIPSIS: string = String.raw`(?:\.{3,}|…|[[({<] ?(?:\.{3,}|…|snip(?:ped)?) ?[\])}>])`;
+export const SHORTENED =
+  'was shortened with "...", so findings can be wrong or missing: ask for the full kubectl output';
+
 /** The remedy for a file that is not a dump. */
 export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,events,leases -A -o yaml";
 
@@ -44,7 +49,7 @@ export interface Recording {
 
 /** Whether a file is a recording, and not a dump. `start` has its first bytes, one character each. */
 export function isRecording(start: string): boolean {
-  return /^\s*\{[ \t]*"at"\s*:/.test(withoutPaste(decodeText(Buffer.from(start, "latin1"))));
+  return /^\s*\{[ \t]*"at"\s*:/.test(decodeText(Buffer.from(start, "latin1")));
 }
 
 /** Parses one section of a file, and passes on each object as soon as it is complete. */

@@ -2,12 +2,13 @@ import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
 import { messageOf } from "../../../library/base/index.ts";
 import { MAX_DEPTH } from "../../expressions/index.ts";
-import { isEllipsisLine, SHORTENED, withQuotedEllipsis } from "./ellipsis.ts";
 import {
+  ELLIPSIS,
   MAX_OBJECT_LENGTH,
   MAX_VALUES,
   type ObjectParser,
   type Parsed,
+  SHORTENED,
   TOO_DEEP,
   TOO_LONG,
   TOO_MANY_VALUES,
@@ -22,7 +23,7 @@ const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
 const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
 /** Matches a value such as `***`, where a redaction tool has replaced the quotes too, and left invalid JSON. */
 const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
-const MAY_HAVE_ELLIPSIS = /\.\.\.|…|snip/;
+const BARE_ELLIPSIS = new RegExp(String.raw`^\s*(?:"[^"]*": )?${ELLIPSIS},?\s*$`);
 
 /**
  * Parses JSON as a stream: single objects, consecutive objects, and the items of lists.
@@ -39,9 +40,6 @@ export class JsonParser implements ObjectParser {
   /** Size of the text since the last token. */
   #tokenLength = 0;
   #tokenEscapes = 0;
-  /** The last piece that is not whitespace or an ellipsis. */
-  #previous = "";
-  #isAfterEllipsis = false;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
@@ -53,20 +51,6 @@ export class JsonParser implements ObjectParser {
   }
 
   add(piece: string): void {
-    const mayBeShortened = this.#tokenLength === 0 && MAY_HAVE_ELLIPSIS.test(piece);
-    if (mayBeShortened && isEllipsisLine(piece)) {
-      this.#onParsed({ line: this.#objects.line, problem: SHORTENED });
-      this.#isAfterEllipsis = true;
-      return this.#addJson("\n");
-    }
-    if (piece === "\n") return this.#addJson(piece);
-    const filler = this.#isAfterEllipsis && this.#objects.depth > 0 ? chooseFiller(this.#previous, piece) : "";
-    this.#isAfterEllipsis = false;
-    this.#previous = piece;
-    return this.#addJson(filler + (mayBeShortened ? withQuotedEllipsis(piece) : piece));
-  }
-
-  #addJson(piece: string): void {
     const tokens = this.#tokensIn(piece.includes("***") ? piece.replace(BARE_REDACTION, '"REDACTED"') : piece);
     if (!this.#tokenize) return;
     const escapes = escapesIn(piece);
@@ -91,7 +75,7 @@ export class JsonParser implements ObjectParser {
       const tokens = this.#tokenize?.(piece);
       return typeof tokens === "object" ? tokens.values : [];
     } catch (error) {
-      this.#fail(`is not valid JSON from here on: ${messageOf(error)}`);
+      this.#fail(BARE_ELLIPSIS.test(piece) ? SHORTENED : `is not valid JSON from here on: ${messageOf(error)}`);
       return [];
     }
   }
@@ -100,15 +84,6 @@ export class JsonParser implements ObjectParser {
     this.#tokenize = undefined;
     this.#onParsed({ line: this.#objects.line, problem });
   }
-}
-
-/** Returns the text that keeps the JSON valid where someone has replaced the lines between these two with "...". */
-function chooseFiller(before: string, after: string): string {
-  const last = before.trimEnd().at(-1) ?? "";
-  const next = after.trimStart()[0] ?? "";
-  if (last === "," && next === "}") return '"": null';
-  if (last === "," && next === "]") return '"..."';
-  return ",[{".includes(last) || ",]}".includes(next) ? "" : ",";
 }
 
 /**

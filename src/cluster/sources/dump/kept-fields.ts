@@ -1,13 +1,13 @@
 import { getOrCreate, isRecord, type Json, parseTime } from "../../../library/base/index.ts";
 import type { Field, Shape } from "../../../library/kube/index.ts";
-import { isEllipsis } from "./ellipsis.ts";
+import { ELLIPSIS } from "./format.ts";
 import { isTypoOf, lettersOf } from "./spelling.ts";
 
 /** Receives the timestamps of an object, and what is dropped from it. */
 export interface FieldListener {
   /** Called if an ellipsis has replaced a value. */
   onEllipsis(): void;
-  /** Called for a key that looks like a typo of a missing field. The key is dropped. */
+  /** Called for a key that looks like a misspelling of a missing field. The key is dropped. */
   onTypo(key: string, field: string): void;
   /** Called for each valid timestamp. */
   onTime(field: string, ms: number): void;
@@ -23,7 +23,7 @@ const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 
 /**
  * Copies from an object in a dump the fields that its decoder reads (`shape`), and writes times as the API does. The copy does not keep the
- * text of the file in memory. Ignores the case of a key, and its dashes and underscores. Leaves other mistakes to the decoder.
+ * text of the file in memory. Reports misspelled keys and ellipses, which the decoder would ignore.
  */
 export function keptFields(shape: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   const kept = pickFields(shape, json, listener);
@@ -40,34 +40,27 @@ function pickFields({ fields }: Shape<unknown>, json: unknown, listener: FieldLi
   );
   for (const [key, value] of Object.entries(json)) {
     if (value === undefined || value === null) continue;
-    const field = fields.find(({ name }) => name === key) ?? meantField(key, json, byLetters, listener);
-    if (!field) continue;
-    if (field.type !== "string" && isEllipsis(value)) listener.onEllipsis();
-    else kept[field.name] = pickField(field, withoutEllipses(field, value, listener), listener);
+    const field = fields.find(({ name }) => name === key);
+    if (!field) reportTypo(key, json, byLetters, listener);
+    else if (field.type !== "string" && isEllipsis(value)) listener.onEllipsis();
+    else kept[field.name] = pickField(field, value, listener);
   }
   return kept;
 }
 
-/** Returns the missing field that a key names in another case. A custom resource may have keys of any spelling. */
-function meantField(
-  key: string,
-  json: Json,
-  byLetters: ReadonlyMap<string, Field>,
-  listener: FieldListener,
-): Field | undefined {
-  const isMissing = ({ name, number }: Field): boolean => number !== 0 && !(name in json);
+/** A custom resource, whose fields have no number, may have keys of any spelling. */
+function reportTypo(key: string, json: Json, byLetters: ReadonlyMap<string, Field>, listener: FieldListener): void {
   const letters = lettersOf(key);
-  const same = byLetters.get(letters);
-  if (same) return isMissing(same) ? same : undefined;
-  for (const [name, field] of byLetters)
-    if (isTypoOf(letters, name) && isMissing(field)) listener.onTypo(key, field.name);
-  return undefined;
+  for (const [meant, { name, number }] of byLetters) {
+    if ((letters === meant || isTypoOf(letters, meant)) && number !== 0 && !(name in json)) listener.onTypo(key, name);
+  }
 }
 
-function withoutEllipses({ type }: Field, value: unknown, listener: FieldListener): unknown {
-  if (type === "string" || !Array.isArray(value) || !value.some(isEllipsis)) return value;
-  listener.onEllipsis();
-  return value.filter((item) => !isEllipsis(item));
+const ONLY_ELLIPSIS = new RegExp(`^${ELLIPSIS}$`);
+
+/** Whether a parsed value is `...` or `{...}`. */
+function isEllipsis(value: unknown): boolean {
+  return typeof value === "string" ? ONLY_ELLIPSIS.test(value) : isRecord(value) && value["..."] === null;
 }
 
 function pickField(field: Field, value: unknown, listener: FieldListener): unknown {

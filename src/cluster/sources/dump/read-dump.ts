@@ -1,8 +1,8 @@
 // Walks the paths that the user passed, and hands each file's text to the parsers.
 //
-// Suppose that the path is a zip from a support ticket, with a tar.gz of YAML files inside. We recognize each layer by
-// its first bytes, and unpack it as a stream, without writing to disk. A damaged file becomes a note on the dump, and
-// the other files are still read.
+// Suppose that the path is a tar.gz from a support ticket. We recognize the compression and the archive by their first
+// bytes, and unpack them as a stream, without writing to disk. A damaged file becomes a note on the dump, and the other
+// files are still read.
 import { createReadStream, type Stats } from "node:fs";
 import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { join, posix, relative, resolve } from "node:path";
@@ -58,7 +58,7 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
   const dump = new Dump(now, options);
   const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    const reading = { ...options, dump, archives: 0, isInXz: false, seen: { files: 0 } };
+    const reading = { ...options, dump, isInArchive: false };
     await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
   dump.end();
@@ -120,13 +120,10 @@ function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
   };
 }
 
-/** The state of reading one file on disk, including the archives in it. */
+/** The state of reading one file on disk. */
 interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expectsRecording"> {
   readonly dump: Dump;
-  /** Number of archives around the current file. */
-  readonly archives: number;
-  readonly isInXz: boolean;
-  readonly seen: { files: number };
+  readonly isInArchive: boolean;
 }
 
 /** A file shorter than this was cut off within its magic number, so only its name shows that it was an archive. */
@@ -138,22 +135,25 @@ function isCutArchive({ name }: DumpInput, start: string): boolean {
 }
 
 async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
-  const { dump, signal, archives, isInXz } = reading;
+  const { dump, signal, isInArchive } = reading;
   try {
-    const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
+    // The xz decoder reads one stream at a time, and may be busy with the archive.
+    const { start, bytes, close, isCompressed } = await decompressed(file.open(), { xz: !isInArchive });
     try {
       if (!isCompressed && isCutArchive(file, start)) throw new Error("unexpected end of file");
       const format = archiveFormat(start);
       const compression = unsupportedCompression(start);
       if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
       else if (format === undefined && !isXz(start)) await readContent(file, start, bytes, reading);
-      else if (format === undefined || archives >= MAX_ARCHIVE_DEPTH) {
-        const where =
-          format === undefined ? "is an xz file nested in another xz file" : `is within ${archives} other archives`;
-        dump.noteUnread(file.name, undefined, `is skipped, because it ${where}: unpack the outer archive`);
+      else if (format === undefined || isInArchive) {
+        dump.noteUnread(
+          file.name,
+          undefined,
+          "is skipped, because it is an archive within an archive: unpack the outer one",
+        );
       } else {
         const files = format === "tar" ? tarFiles(bytes) : zipFiles(file.path ?? bytes);
-        await readArchive(file, files, { ...reading, archives: archives + 1, isInXz: isInXz || usesXz });
+        await readArchive(file, files, { ...reading, isInArchive: true });
       }
     } finally {
       await close();
@@ -178,7 +178,8 @@ async function readContent(file: DumpInput, start: string, bytes: Bytes, reading
 }
 
 async function readArchive(archive: DumpInput, files: AsyncIterable<ArchivedFile>, reading: ReadState): Promise<void> {
-  const { dump, signal, seen } = reading;
+  const { dump, signal } = reading;
+  let count = 0;
   const folder = new FolderFiles(archive.name, dump);
   const reread = archive.path !== undefined && archive.size ? readerOf(archive.path) : undefined;
   for await (const file of files) {
@@ -193,8 +194,8 @@ async function readArchive(archive: DumpInput, files: AsyncIterable<ArchivedFile
     }
     if (reread) dump.logs.addArchived(path, reread);
     if (!(await folder.includes(path, name, () => file.open()))) continue;
-    seen.files += 1;
-    if (seen.files > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
+    count += 1;
+    if (count > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
     if (OUTSIDE_ROOT.test(file.path)) {
       dump.noteUnread(
         name,
@@ -224,11 +225,6 @@ function readerOf(path: string): ArchiveReader {
   };
 }
 
-/**
- * How deeply archives may be nested. A support system may pack an attachment again, but we need a limit, because an
- * archive can contain itself.
- */
-const MAX_ARCHIVE_DEPTH = 3;
 /** The most files to read from one archive. A must-gather has one per pod, and a cluster has at most 150,000 pods. */
 const MAX_FILES = 500_000;
 const MAX_PATH_LENGTH = 1_024;
@@ -252,7 +248,8 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump, openLog: OpenL
   try {
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
-    if (BINARY.test(start)) return dump.noteWithRemedy(name, `is a binary file: ${dump.remedy}`);
+    if (BINARY.test(start))
+      return dump.noteWithRemedy(name, `is a binary file, or UTF-16 without a byte order mark: ${dump.remedy}`);
     const sections = new SectionParser(
       (parsed) => dump.add(name, parsed),
       (problem) => dump.noteWithRemedy(name, problem),

@@ -1,12 +1,11 @@
-import { PasteFilter, withoutEscapes } from "../../../library/base/index.ts";
+import { foreignLine, withoutEscapes } from "../../../library/base/index.ts";
 import { type ObjectParser, type Parsed } from "./format.ts";
 import { JsonParser } from "./json.ts";
 import { MarkedLogs, type OpenLog } from "./marked-logs.ts";
 import { YamlParser } from "./yaml.ts";
 
-/** Detects UTF-16 lines in a UTF-8 file. PowerShell appends in UTF-16, whatever the file's encoding is. */
-// oxlint-disable-next-line no-control-regex -- every other byte is zero
-const UTF_16 = /\0[^\0]\0|^\0\n$/;
+/** What kubectl prints to standard error although it succeeds: warnings of the API server, its own log, and the note for an empty list. */
+const KUBECTL_REMARK = /^(?:Warning: |[IW]\d{4} \d\d:\d\d:\d\d\.\d+ |No resources found\b)/;
 /** kubectl prints the types that it could read, and an error for each of the others. */
 const KUBECTL_ERROR =
   /^(?:Error from server\b|error: (?:the server|You must) |Unable to connect to the server|The connection to the server )/;
@@ -22,23 +21,21 @@ const SKIPPING: ObjectParser = { endsBefore: (line) => /^(?:apiVersion:|\{)/.tes
 /**
  * Splits text into sections, and parses each one as JSON or YAML.
  *
- * Suppose that someone pastes a terminal session: a prompt, some YAML, another prompt, and then JSON. Each section gets
- * its own parser, chosen by its first character. It ends at a line that can't belong to it, or where a container log
- * begins.
+ * Suppose that a script appends the output of several commands to one file, or that `kubectl cluster-info dump` prints
+ * JSON between logs. Each section gets its own parser, chosen by its first character. It ends at a line that can't
+ * belong to it, or where a container log begins.
  */
 export class SectionParser {
   readonly #onParsed: (parsed: Parsed) => void;
   readonly #onProblem: (problem: string) => void;
   readonly #remedy: string;
   readonly #logs: MarkedLogs;
-  readonly #paste: PasteFilter = new PasteFilter();
   /** Undefined between sections. */
   #parser: ObjectParser | undefined;
   #line = 0;
   #isLineStart = true;
   /** The current line is not part of a section. */
   #skipsLine = false;
-  #hasOtherEncoding = false;
 
   /** `onProblem` receives problems without a line. Each continues a sentence that starts with the name of the file. */
   constructor(
@@ -54,12 +51,11 @@ export class SectionParser {
   }
 
   /** Adds a line including its "\n", or part of a line. */
-  add(text: string): void {
-    const piece = withoutEscapes(text);
+  add(piece: string): void {
     const isLineStart = this.#isLineStart;
     this.#isLineStart = piece.endsWith("\n");
     if (isLineStart) this.#line += 1;
-    if (this.#logs.add(piece)) {
+    if (this.#logs.add(withoutEscapes(piece))) {
       this.#skipsLine = true;
       this.#endSection();
     } else if (isLineStart) this.#startLine(piece);
@@ -68,33 +64,30 @@ export class SectionParser {
 
   end(): void {
     this.#endSection();
-    if (this.#hasOtherEncoding) this.#onProblem(`has lines in another encoding, which are skipped: ${this.#remedy}`);
     if (this.#logs.isInLog) this.#onProblem(`is truncated in the middle of a container log: ${this.#remedy}`);
   }
 
-  #startLine(piece: string): void {
-    const line = this.#contentOf(piece);
-    this.#skipsLine = line === undefined || line === "\n";
-    if (line === undefined || this.#parser?.endsBefore(line)) this.#endSection();
-    if (line !== undefined) this.#addContent(line);
-  }
-
-  /** Returns an empty line for one that is not part of an object, and undefined for one that ends a section. */
-  #contentOf(piece: string): string | undefined {
-    if (piece.includes("\0") && UTF_16.test(piece)) {
-      this.#hasOtherEncoding = true;
-      return "\n";
+  #startLine(line: string): void {
+    const foreign = foreignLine(line);
+    const isError = KUBECTL_ERROR.test(line);
+    this.#skipsLine = foreign !== undefined || isError || KUBECTL_REMARK.test(line);
+    if (foreign) {
+      this.#onParsed({ line: this.#line, problem: `${foreign.problem}: ${foreign.remedy}` });
+      this.#endSection();
+      this.#parser = SKIPPING;
+      return;
     }
-    // The second byte of a line break in UTF-16 starts the next line.
-    const line = this.#paste.clean(this.#hasOtherEncoding && piece.startsWith("\0") ? piece.slice(1) : piece);
-    if (line === undefined || !KUBECTL_ERROR.test(line)) return line;
-    const problem = "is a kubectl error, so objects may be missing: fix the cause, and create the dump again";
-    this.#onParsed({ line: this.#line, problem });
-    return "\n";
+    if (isError) {
+      const problem = "is a kubectl error, so objects may be missing: fix the cause, and create the dump again";
+      this.#onParsed({ line: this.#line, problem });
+    }
+    if (!this.#skipsLine && this.#parser?.endsBefore(line)) this.#endSection();
+    // An empty line keeps the parser's line numbers right.
+    this.#addContent(this.#skipsLine ? "\n" : line);
   }
 
   #addContent(piece: string): void {
-    if (!this.#parser && piece.trim() === "") return;
+    if (!this.#parser && /^\s*(?:#|$)/.test(piece)) return;
     this.#parser ??= this.#parserFor(piece.trimStart());
     this.#parser.add(piece);
   }

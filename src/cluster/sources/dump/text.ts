@@ -1,18 +1,23 @@
 import { setImmediate } from "node:timers/promises";
-import { FileDecoder } from "../../../library/base/index.ts";
+import type { TextDecoder } from "node:util";
+import { decoderFor, withPlainLines } from "../../../library/base/index.ts";
 import type { Bytes } from "./bytes.ts";
 
 /** Longer lines arrive in several pieces. */
 const MAX_PIECE_LENGTH = 1 << 16;
 
-/** Yields the text of a file in batches. Each piece is a line including its "\n", or part of a very long line. */
+/**
+ * Yields the text of a file in batches. Each piece is a line including its "\n", or part of a very long line. Node's
+ * `readline` would keep a line of any length in memory. The first chunk must have the byte order mark, if there is one.
+ */
 export async function* textPieces(bytes: Bytes): AsyncGenerator<readonly string[], void, void> {
-  const decoder = new FileDecoder();
+  let decoder: TextDecoder | undefined;
   let rest = "";
   try {
     for await (const chunk of bytes) {
+      decoder ??= decoderFor(chunk);
       const pieces: string[] = [];
-      rest = splitLines(rest + decoder.add(chunk), pieces);
+      rest = splitLines(withPlainLines(rest + decoder.decode(chunk, { stream: true })), pieces);
       if (rest.length > MAX_PIECE_LENGTH) {
         pieces.push(rest);
         rest = "";
@@ -22,13 +27,12 @@ export async function* textPieces(bytes: Bytes): AsyncGenerator<readonly string[
       await setImmediate();
     }
   } catch (error) {
-    // The line before the damage may contain whole objects.
+    // The gzip stream of a recorder that was killed has no end, but its last line may be whole.
     if (rest !== "") yield [rest];
     throw error;
   }
-  const pieces: string[] = [];
-  rest = splitLines(rest + decoder.end(), pieces);
-  yield rest === "" ? pieces : [...pieces, rest];
+  rest += decoder?.decode() ?? "";
+  if (rest !== "") yield [rest];
 }
 
 /** Adds complete lines to `pieces`, and returns the text after the last one. */

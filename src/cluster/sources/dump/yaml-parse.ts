@@ -16,7 +16,7 @@ import {
 } from "js-yaml";
 import { yamlProblem } from "../../../library/base/index.ts";
 import { MAX_DEPTH } from "../../expressions/index.ts";
-import { MAX_OBJECT_LENGTH, type Parsed, TOO_DEEP } from "./format.ts";
+import { ELLIPSIS, MAX_OBJECT_LENGTH, type Parsed, SHORTENED, TOO_DEEP } from "./format.ts";
 
 /**
  * Reads `yes`, `on`, `010`, `<<` and times as kubectl does, which differs from both YAML 1.1 and 1.2. The exceptions are `y` and `n`: they
@@ -52,6 +52,7 @@ const OPTIONS: LoadOptions = { schema: SCHEMA, json: true, maxAliases: MAX_ALIAS
 
 /** Matches a redaction such as `***HIDDEN***`, which looks like an alias at the start of a value. */
 const REDACTION = /(?<![^\s[{,])\*{3,}(?:\w+\*+)?/g;
+const ELLIPSIS_LINE = new RegExp(`^ *${ELLIPSIS} *$`, "m");
 
 /** Parses one YAML document of a dump as kubectl would. `line` is where it starts in its file. Invalid YAML is returned as a problem. */
 export function parseYaml(text: string, line: number): Parsed {
@@ -60,6 +61,8 @@ export function parseYaml(text: string, line: number): Parsed {
   } catch (error) {
     const repaired = text.includes("***") ? text.replaceAll(REDACTION, "REDACTED") : text;
     if (repaired !== text) return parseYaml(repaired, line);
+    const dots = text.search(ELLIPSIS_LINE);
+    if (dots >= 0) return { line: line + text.slice(0, dots).split("\n").length - 1, problem: SHORTENED };
     const { reason = error, mark } = error as Partial<YAMLException>;
     const problem = String(reason).includes("maxDepth") ? TOO_DEEP : `is not valid YAML: ${yamlProblem(reason)}`;
     return { line: line + (mark?.line ?? 0), problem };

@@ -1,5 +1,4 @@
 import { isRecord } from "../../../library/base/index.ts";
-import { isEllipsisLine, SHORTENED, withoutEllipsisLines } from "./ellipsis.ts";
 import { MAX_OBJECT_LENGTH, MAX_VALUES, type ObjectParser, type Parsed, TOO_LONG, TOO_MANY_VALUES } from "./format.ts";
 import { ItemParser, parseYaml } from "./yaml-parse.ts";
 
@@ -14,8 +13,6 @@ const EMPTY = /^\s*(?:#.*)?\n?$/;
 /** Every object has each of these keys once, so a repeated one starts the next object. */
 const OWN_KEY = /^(apiVersion|kind|metadata):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
-/** The keys with which an object or a List continues after "...". */
-const LATER_KEY = /^(?:kind|metadata|spec|status):/;
 /** Matches a top-level line of prose: it starts with a letter, but has no colon that would make it a key. */
 const PROSE = /^\p{L}(?![^\n]*:(?:\s|$))/u;
 /** Matches whatever can start a value. It also matches inside strings, so counting these overestimates. */
@@ -45,13 +42,11 @@ export class YamlParser implements ObjectParser {
   #isArray = false;
   /** Fields of the List so far. */
   #list: object = {};
-  /** The line of a "..." whose meaning is still open. The next line that isn't empty decides (see `#resolveDots`). */
-  #dotsLine: number | undefined;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
     this.#line = firstLine - 1;
-    this.#document = this.#chunkAt(firstLine);
+    this.#document = new YamlChunk(firstLine);
   }
 
   /** Whether the line starts prose or JSON. A brace may instead start a document in flow style, as `kubectl get -o kyaml` writes it. */
@@ -74,7 +69,7 @@ export class YamlParser implements ObjectParser {
 
   end(): void {
     if (this.#incomplete !== "") this.add("\n");
-    if (this.#dotsLine === undefined) this.#dropTruncatedItem();
+    this.#dropTruncatedItem();
     this.#endDocument();
   }
 
@@ -92,30 +87,14 @@ export class YamlParser implements ObjectParser {
   }
 
   #addLine(line: string): void {
-    if (this.#dotsLine !== undefined && !EMPTY.test(line)) this.#resolveDots(this.#dotsLine, line);
-    if (line.trimEnd() === "..." && (this.#item || this.#document.isBlock)) {
-      this.#dotsLine = this.#line;
-      return (this.#item ?? this.#document).add("\n");
-    }
+    // In YAML, these dots end a document. Before the end of a List, they stand for lines that someone has left out.
+    if (line.startsWith("...")) this.#dropTruncatedItem();
     if (SEPARATOR.test(line)) return this.#endDocument();
     if (this.#isInFlowItems) return this.#addFlowLine(line);
     if (this.#document.isEmpty || this.#document.isBlock || !FLOW_ITEMS.test(line)) return this.#addBlockLine(line);
     this.#list = {};
     this.#isList = true;
     return this.#startFlowItem();
-  }
-
-  /**
-   * Decides what a "..." meant. In YAML it ends a document, but people also use it to mark lines that they left out. We
-   * assume the latter if the next line continues the same object.
-   */
-  #resolveDots(dotsLine: number, next: string): void {
-    this.#dotsLine = undefined;
-    const key = LATER_KEY.exec(next)?.[0];
-    const isInner = /^ +(?!apiVersion:)|^- /.test(next);
-    const continues = !this.#isArray && (key === undefined ? isInner : !this.#document.hasLine(key));
-    if (continues) this.#onParsed({ line: dotsLine, problem: SHORTENED });
-    else this.#endDocument(this.#line);
   }
 
   #addBlockLine(line: string): void {
@@ -140,7 +119,7 @@ export class YamlParser implements ObjectParser {
    */
   #startFlowItem(): void {
     this.#isInFlowItems = true;
-    this.#item = this.#chunkAt(this.#line);
+    this.#item = new YamlChunk(this.#line);
     this.#item.add("[{\n");
   }
 
@@ -168,17 +147,12 @@ export class YamlParser implements ObjectParser {
     if (this.#dashColumn === undefined) return false;
     if (column === this.#dashColumn) {
       this.#endItem();
-      this.#item = this.#chunkAt(this.#line);
+      this.#item = new YamlChunk(this.#line);
       this.#item.add(`${line.slice(0, column)} ${line.slice(column + 1)}`);
       return true;
     }
     if (line.search(/\S/) > this.#dashColumn) {
       this.#item?.add(line);
-      return true;
-    }
-    if (isEllipsisLine(line)) {
-      this.#onParsed({ line: this.#line, problem: SHORTENED });
-      this.#item?.add("\n");
       return true;
     }
     this.#endItem();
@@ -198,16 +172,12 @@ export class YamlParser implements ObjectParser {
     if (this.#isList) Object.assign(this.#list, typeIn(document));
     // The rest of a List is not an object.
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
-    this.#document = this.#chunkAt(nextLine);
+    this.#document = new YamlChunk(nextLine);
     this.#dashColumn = undefined;
     this.#isInFlowItems = false;
     this.#isList = false;
     this.#isArray = false;
     this.#items = new ItemParser();
-  }
-
-  #chunkAt(firstLine: number): YamlChunk {
-    return new YamlChunk(firstLine, (line) => this.#onParsed({ line, problem: SHORTENED }));
   }
 
   #push(parsed: Parsed | undefined): void {
@@ -223,7 +193,6 @@ function typeIn(parsed: Parsed | undefined): object {
 /** The lines of one document or one item of a list, which are parsed together. */
 class YamlChunk {
   readonly #firstLine: number;
-  readonly #onShortened: (line: number) => void;
   #text = "";
   /** The first character that is not in a comment. */
   #start: string | undefined;
@@ -232,8 +201,7 @@ class YamlChunk {
   #excess: string | undefined;
   readonly #ownKeys: string[] = [];
 
-  constructor(firstLine: number, onShortened: (line: number) => void) {
-    this.#onShortened = onShortened;
+  constructor(firstLine: number) {
     this.#firstLine = firstLine;
   }
 
@@ -260,10 +228,6 @@ class YamlChunk {
     return this.#ownKeys.includes("kind");
   }
 
-  hasLine(start: string): boolean {
-    return this.#text.startsWith(start) || this.#text.includes(`\n${start}`);
-  }
-
   /** Whether the line starts an object: after another one, or after text that is not part of any. */
   endsBefore(line: string): boolean {
     const key = OWN_KEY.exec(line)?.[1];
@@ -278,12 +242,7 @@ class YamlChunk {
     if (this.isEmpty) return undefined;
     const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
     if (problem !== undefined) return { line: this.#firstLine, problem };
-    const parsed = parser(this.#text, this.#firstLine);
-    // Only remove ellipses after parsing has failed. In valid YAML, they're part of a string.
-    const rest = "problem" in parsed ? withoutEllipsisLines(this.#text) : undefined;
-    if (!rest) return parsed;
-    this.#onShortened(this.#firstLine + rest.first);
-    return parser(rest.text, this.#firstLine);
+    return parser(this.#text, this.#firstLine);
   }
 }
 

@@ -1,4 +1,3 @@
-import { PasteFilter } from "../../../library/base/index.ts";
 import { MAX_DEPTH } from "../../expressions/index.ts";
 import { type Bytes, decompressed } from "../dump/bytes.ts";
 import { MAX_OBJECT_LENGTH, MAX_VALUES } from "../dump/format.ts";
@@ -26,19 +25,18 @@ export function isEarlyEnd(error: unknown): boolean {
   return error instanceof Error && "code" in error && error.code === "Z_BUF_ERROR";
 }
 
-/** Yields the lines of a recording, within size limits. Blanks terminal text around a paste. Truncated gzip throws after its last line. */
+/** Yields the lines of a recording, within size limits. Truncated gzip throws after its last line. */
 export async function* linesOf(bytes: Bytes): AsyncGenerator<RawLine, void, void> {
-  const paste = new PasteFilter();
   /** The start of a long line. As bytes it is outside of the heap, so that a small heap suffices to refuse it. */
   let start: Buffer[] = [];
   let size = 0;
   const lineWith = (last: string): RawLine => {
-    const { text, excess }: RawLine =
+    const line: RawLine =
       size > MAX_LINE_BYTES
         ? { text: "", excess: `more than ${MAX_LINE_BYTES >> 20} MiB` }
         : withinLimits(size === 0 ? last : Buffer.concat(start).toString());
     [start, size] = [[], 0];
-    return { text: text && (paste.clean(text) ?? ""), excess };
+    return line;
   };
   const keep = (piece: string): void => {
     size += Buffer.byteLength(piece);

@@ -2,11 +2,11 @@ import { CORE_SCHEMA, loadAll, mergeTag, type Schema, YAMLException } from "js-y
 import { dirname, resolve } from "node:path";
 import {
   fileProblem,
+  firstForeignLine,
   isRecord,
   type Json,
   readText,
   StalewatchError,
-  withoutPaste,
   yamlProblem,
 } from "../../base/index.ts";
 import { entriesOf, type Kubeconfig } from "./kubeconfig-entries.ts";
@@ -44,9 +44,11 @@ export function parseKubeconfig(text: string, file: string): Json {
   const invalid = (problem: string, remedy?: string): StalewatchError =>
     new StalewatchError("KUBECONFIG_INVALID", `invalid kubeconfig ${file}: ${problem}`, remedy);
   if (hasTooManyValues(text)) throw invalid(`it has more than ${MAX_VALUES} values`, "check its path, or split it");
+  const foreign = firstForeignLine(text);
+  if (foreign) throw invalid(`line ${foreign.line} ${foreign.problem}`, foreign.remedy);
   let documents: unknown[];
   try {
-    documents = loadAll(withoutPaste(text), { schema: SCHEMA, json: true, maxDepth: MAX_DEPTH });
+    documents = loadAll(text, { schema: SCHEMA, json: true, maxDepth: MAX_DEPTH });
   } catch (thrown) {
     // The message quotes lines that may contain a token.
     const { reason = "syntax error", mark } = thrown instanceof YAMLException ? thrown : {};

@@ -2,9 +2,10 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { Dump } from "../../../../src/cluster/sources/index.ts";
+import { describeNote } from "../../../../src/cluster/sources/dump/notes.ts";
 import { readDumpOrRecording } from "../../../../src/reports/index.ts";
 import { resources } from "../../../../src/library/kube/index.ts";
-import { FILE_FORMS } from "../../../file-forms.ts";
+import { PASTED_FORMS, SAVED_FORMS } from "../../../file-forms.ts";
 import { doneJob, dumpOf, fileOf, jobNames, jsonList, kyamlList, wireJob, wirePod, yamlList } from "../files.ts";
 import { after, end, listed, replay, until } from "../recording/recordings.ts";
 import { jobsInDump } from "../../../reports/reports.ts";
@@ -22,7 +23,7 @@ const CLEAN = { found: ["image-pull"], kept: 2, notes: [] };
 const problemsOf = (dump: Dump): string[] => dump.notes().map(({ line, message }) => `${line}: ${message}`);
 const linesOf = (lines: readonly unknown[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 
-describe.each(FILE_FORMS)("with %s", (_, save) => {
+describe.each(SAVED_FORMS)("with %s", (_, save) => {
   it("a dump gives the same report", async () => {
     const documents = objects.map((object) => stringify(object));
     const layouts = [
@@ -46,6 +47,14 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
   });
 });
 
+it.each(PASTED_FORMS)("a dump with %s is incomplete, and its note names the cause", async (_, save, error) => {
+  for (const text of [yamlList(objects), jsonList(objects)]) {
+    const dump = await dumpOf(save(text));
+    expect(dump.notes().map(describeNote).join("\n")).toMatch(error);
+    expect(dump.unread.list()).toContainEqual(expect.objectContaining({ required: true }));
+  }
+});
+
 describe("a file with the output of several commands", () => {
   const [jobs, pods] = [[job], [pod]];
   it.each([
@@ -59,8 +68,8 @@ describe("a file with the output of several commands", () => {
       objects.map(({ metadata, ...rest }) => stringify({ metadata, ...rest })).join(""),
     ],
     [
-      "prompts",
-      `$ kubectl get jobs\n${jsonList(jobs)}$ kubectl get cronjobs\nNo resources found\n$ k get pods\n${stringify(pod)}`,
+      "what kubectl prints to standard error",
+      `Warning: v1 Endpoints is deprecated\n${jsonList(jobs)}No resources found\nI0601 10:00:00.123456 1 a.go:6] Waited\n${stringify(pod)}`,
     ],
     ["two byte order marks", `\uFEFF${yamlList(jobs)}\uFEFF${yamlList(pods)}`],
   ])("can have %s", async (_, text) => {
@@ -76,7 +85,7 @@ describe("a file with the output of several commands", () => {
     ["is an API server error", linesOf([{ type: "ERROR", object: status }])],
   ])("says that line 2 %s, and loses nothing else (%#)", async (problem, text) => {
     for (const rest of [yamlList(objects), jsonList(objects), stringify(job) + stringify(pod)]) {
-      const dump = await dumpOf(`$ kubectl get all\n${text}${rest}`);
+      const dump = await dumpOf(`\n${text}${rest}`);
       expect(reportOf(dump)).toEqual({ ...CLEAN, notes: [expect.anything()] });
       expect(dump.unread.list()).toMatchObject([
         { required: true, message: expect.stringContaining(`line 2: ${problem}`) },

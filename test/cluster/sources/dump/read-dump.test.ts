@@ -43,7 +43,6 @@ describe("a dump", () => {
     ["JSON with Windows line ends", jsonList(two).replaceAll("\n", "\r\n")],
     ["UTF-16, as PowerShell writes it", Buffer.from(`\uFEFF${yamlList(two)}`, "utf16le")],
     ["a byte order mark", `\uFEFF${jsonList(two)}`],
-    ["the colors of a terminal", yamlList(two).replaceAll(/(\w+):(?=\s)/g, "\u001b[96m$1\u001b[0m:")],
     ["a List in KYAML", kyamlList(two)],
     ["KYAML with other separators", kyamlList(two).replace("  }, {", "  },\n  {").replace("\n  }],", "\n  }\n  ],")],
     [

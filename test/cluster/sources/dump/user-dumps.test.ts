@@ -59,26 +59,15 @@ describe("an archive", () => {
     expect((await dumpOf(await zip(MUST_GATHER))).kept).toBe(3);
   });
 
-  it("is read within another archive or a folder", async () => {
+  it("is read in a folder, and named if it is within another archive", async () => {
     const expected = await jobs(folderOf(MUST_GATHER));
     const inner = { "a.tar.gz": gzipSync(await tar(MUST_GATHER)), "a.zip": await zip(MUST_GATHER), "a.tar.xz": xz() };
     for (const [name, content] of Object.entries(inner)) {
       const files = { [name]: content };
-      for (const path of [fileOf(await zip(files)), fileOf(gzipSync(await tar(files))), folderOf(files)]) {
-        expect(await jobs(path)).toEqual(expected);
-      }
+      expect(await jobs(folderOf(files))).toEqual(expected);
+      const message = expect.stringContaining(`${name}: is skipped, because it is an archive within`) as string;
+      expect((await dumpOf(await tar(files))).unread.list()).toMatchObject([{ required: true, message }]);
     }
-  });
-
-  it("is named if it is within three others", async () => {
-    const third = await tar({ "b.tar": await tar({ "a.tar": await tar(MUST_GATHER) }) });
-    expect((await dumpOf(third)).kept).toBe(3);
-    expect((await dumpOf(await tar({ "c.tar": third }))).unread.list()).toMatchObject([
-      {
-        required: true,
-        message: expect.stringContaining("c.tar/b.tar/a.tar: is skipped, because it is within 3 other"),
-      },
-    ]);
   });
 
   it.each([
@@ -95,7 +84,7 @@ describe("an archive", () => {
 
   it.each([tar, zip])("loses nothing after a file of zeros with a hostile name (%#)", async (archive) => {
     const { out, err } = await jobs(fileOf(await archive({ "\u001b[2J.yaml": Buffer.alloc(4 << 20), ...MUST_GATHER })));
-    expect(err).toMatch(/^warning: \S+\\x1b\[2J.yaml: is a binary file: create a dump .*\n$/);
+    expect(err).toMatch(/^warning: \S+\\x1b\[2J.yaml: is a binary file, .*: create a dump .*\n$/);
     expect(out).toMatch(STUCK);
   });
 
@@ -163,7 +152,7 @@ describe.each<[string, (files: Files) => string | Promise<string>]>([
   });
 
   it.each([yamlList, jsonList])("prevents an all-clear if it contains objects (%#)", async (list) => {
-    const dump = await read({ "jobs.txt": Buffer.from(list([job]), "utf16le") });
+    const dump = await read({ "jobs.txt": Buffer.from(`\ufeff${list([job])}`, "utf16le") });
     expect([dump.kept, dump.unread.list()]).toMatchObject([
       3,
       [{ required: true, message: expect.stringContaining("jobs.txt: contains objects, but is skipped") }],
@@ -253,7 +242,7 @@ it("skips only the part of a file in another encoding", async () => {
     Buffer.from(`---\n${yamlList([pod])}`),
   ];
   const { out, err } = await jobs(fileOf(Buffer.concat(parts)));
-  expect(err).toMatch(/^warning: .* another encoding.*\n$/);
+  expect(err).toMatch(/^warning: .* is in UTF-16 without a byte order mark/);
   expect(out).toMatch(STUCK);
 });
 

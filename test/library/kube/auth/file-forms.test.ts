@@ -5,7 +5,7 @@ import { MAX_PEM_BYTES, pemOf } from "../../../../src/library/kube/auth/credenti
 import { KubeClient, loadCluster } from "../../../../src/library/kube/index.ts";
 import { parseKubeconfig, readKubeconfig } from "../../../../src/library/kube/auth/kubeconfig-file.ts";
 import { selfSignedPair } from "../../../../src/library/server/self-signed.ts";
-import { FILE_FORMS, SAVED_FORMS } from "../../../file-forms.ts";
+import { PASTED_FORMS, SAVED_FORMS } from "../../../file-forms.ts";
 import { fileOf } from "../../../cluster/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "../loopback-network.ts";
 import { kubeconfigText } from "../temporary-files.ts";
@@ -18,11 +18,17 @@ const KUBECONFIG = {
   "current-context": "a",
 };
 
-it.each(FILE_FORMS)("a kubeconfig means the same with %s", async (_, save) => {
+it.each(SAVED_FORMS)("a kubeconfig means the same with %s", async (_, save) => {
   for (const text of [stringify(KUBECONFIG, { indentSeq: false }), JSON.stringify(KUBECONFIG, undefined, 2)]) {
     const file = fileOf(save(text));
     expect(parseKubeconfig(await readKubeconfig(file), file)).toEqual(KUBECONFIG);
   }
+});
+
+it.each(PASTED_FORMS)("a kubeconfig with %s gets an error that names the cause", async (_, save, error) => {
+  const file = fileOf(save(stringify(KUBECONFIG)));
+  const text = await readKubeconfig(file);
+  expect(() => parseKubeconfig(text, file)).toThrow(error);
 });
 
 it.each(SAVED_FORMS)("a certificate that a kubeconfig names can be saved with %s", async (_, save) => {
