@@ -15,7 +15,7 @@ export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasPr
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";
-export { type ControllersState, controllersState, MAX_CONTROLLER_OBJECTS } from "./page-state.ts";
+export { type ControllersState, controllersState } from "./page-state.ts";
 export { withShownName } from "./shown-name.ts";
 export { quoteOfLog, ruledOutLines } from "./page/stopped.ts";
 export { publishControllers } from "./publish.ts";

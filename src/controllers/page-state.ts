@@ -5,9 +5,6 @@ import { type ControllersReport, type ControllerView, hasProblem } from "./repor
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
-/** The length of each list of objects on the page. */
-export const MAX_CONTROLLER_OBJECTS = 10;
-
 /** The part of the status page's state that is about controllers: their JSON without the values that change all the time. */
 export interface ControllersState {
   readonly controllers: {
@@ -36,6 +33,8 @@ export interface PageController extends Pick<
   | "observations"
 > {
   readonly hasProblem: boolean;
+  /** Whether its state is unknown although its types are covered. A type that the role doesn't cover leaves no doubt. */
+  readonly isInDoubt: boolean;
   readonly usuallySeconds: number | null;
   readonly waitingObjects: readonly Omit<
     ControllerView["waitingObjects"][number],
@@ -44,14 +43,22 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-export function controllersState(report: ControllersReport, serverLag: ServerLag): ControllersState {
+/** `forbidden` are the types that the sidecar tries to watch, but that its role doesn't cover. */
+export function controllersState(
+  report: ControllersReport,
+  serverLag: ServerLag,
+  forbidden: readonly string[],
+): ControllersState {
   const isServerLate = serverLag.problem !== undefined;
   const { controllers, notes, unread, outage, checked, unchecked } = report;
+  const uncovered = new Set([...forbidden, ...unchecked.map(({ type }) => type)]);
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
     const coverage = typeCoverage({ checked, unchecked: unexplained });
-    const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
+    const listed = controllers.map((view) =>
+      pageController(view.status === "unknown" ? { ...view, why: "" } : view, uncovered),
+    );
     return { controllers: { listed, notes, coverage, isServerLate } };
   }
   const coverage = typeCoverage(report);
@@ -59,7 +66,7 @@ export function controllersState(report: ControllersReport, serverLag: ServerLag
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
   return {
     controllers: {
-      listed: controllers.map(pageController),
+      listed: controllers.map((view) => pageController(view, uncovered)),
       notes: [...others, ...notes, ...unreadLogs(controllers)],
       coverage,
       isServerLate,
@@ -77,7 +84,7 @@ function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
 }
 
 /** Drops ages and rates, which would change the state all the time. */
-function pageController(view: ControllerView): PageController {
+function pageController(view: ControllerView, uncovered: ReadonlySet<string>): PageController {
   const { name, program, status, why, resources, waiting, finding, evidence, log, noLog, observations } =
     withShownName(view);
   return {
@@ -93,6 +100,7 @@ function pageController(view: ControllerView): PageController {
     ...(finding && omitUndefined({ log, noLog })),
     ...omitUndefined({ observations }),
     hasProblem: hasProblem(view),
+    isInDoubt: status === "unknown" && !resources.some((type) => uncovered.has(type)),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {
       const { ageSeconds: _, ageUpperBoundSeconds: __, ...rest } = object;

@@ -33,7 +33,7 @@ export interface DemoOptions extends CommandLine {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { forMs, signal } = options;
   const stop = forMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(forMs)]);
-  await using stage = await openStage(options.log);
+  await using stage = await openStage(options.log, options.invocation.map(shellQuoted).join(" "));
   const ended = AbortSignal.any([stop, stage.failed]);
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
   const demo = new Demo(stage, { ...options, signal: ended }, narrator);

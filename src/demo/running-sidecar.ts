@@ -10,6 +10,12 @@ export class RunningSidecar {
   #urls: SidecarUrls = { metrics: FREE_PORT, health: FREE_PORT, status: FREE_PORT };
   #stopped: AbortController | undefined;
   #running: Promise<void> | undefined;
+  readonly #program: string;
+
+  /** `program` is how the reader starts Stalewatch in a shell. */
+  constructor(program: string) {
+    this.#program = program;
+  }
 
   /** Aborts if the sidecar fails. */
   get failed(): AbortSignal {
@@ -19,12 +25,15 @@ export class RunningSidecar {
   /** Replaces the sidecar that runs. */
   async start(options: Omit<SidecarOptions, `${string}BindAddress`>): Promise<SidecarUrls> {
     await this.stop();
-    const sidecar = new Sidecar({
-      ...options,
-      metricsBindAddress: new URL(this.#urls.metrics).host,
-      healthProbeBindAddress: new URL(this.#urls.health).host,
-      statusBindAddress: new URL(this.#urls.status).host,
-    });
+    const sidecar = new Sidecar(
+      {
+        ...options,
+        metricsBindAddress: new URL(this.#urls.metrics).host,
+        healthProbeBindAddress: new URL(this.#urls.health).host,
+        statusBindAddress: new URL(this.#urls.status).host,
+      },
+      this.#program,
+    );
     this.#stopped = new AbortController();
     this.#running = sidecar.run({ signal: this.#stopped.signal }).catch((error: unknown) => this.#failed.abort(error));
     const { metrics = "", health = "", status = "" } = await sidecar.whenListening();

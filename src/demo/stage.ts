@@ -39,7 +39,7 @@ export interface Stage extends AsyncDisposable {
   readonly failed: AbortSignal;
 }
 
-export async function openStage(log: Log): Promise<Stage> {
+export async function openStage(log: Log, program: string = "stalewatch"): Promise<Stage> {
   const closers: (() => unknown)[] = [];
   const close = async (): Promise<void> => {
     for (const closer of closers.splice(0).reverse()) await closer();
@@ -87,7 +87,7 @@ export async function openStage(log: Log): Promise<Stage> {
       status: runner = "",
       health: runnerHealth = "",
     } = await manager.whenListening();
-    const sidecar = new RunningSidecar();
+    const sidecar = new RunningSidecar(program);
     closers.push(() => sidecar.stop());
     const startSidecar = (times: typeof SHORT_TIMES): Promise<SidecarUrls> => {
       const targets = [targetOf(EXTERNAL, external.url), targetOf(RUNNER, runnerMetrics)];

@@ -76,14 +76,13 @@ export class Jobs {
 
   /** Returns what the status page shows about Jobs. Visits no healthy Job. */
   pageState(findings: readonly Finding[]): JobsState {
-    const unread = this.#source.unread().list();
+    const unread = this.#unread().list();
     return {
       findings: pageFindings(findings, this.#evaluation.alerts?.()),
       jobs: {
         objects: countObjects(this.#source, []),
         notes: this.#source.describe().outage ? [] : this.#notes().slice(0, 10),
         young: this.#evaluation.findings.filter(({ state }) => state === "pending", undefined).length,
-        isStarting: this.#evaluation.isStarting === true,
         unread: unread.filter(({ required }) => required).slice(0, 1),
       },
     };

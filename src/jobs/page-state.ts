@@ -1,37 +1,41 @@
-// Groups findings into the rows of the status page, which calls them problems.
+// Groups findings into the problems of the status page.
 //
-// If 30 CronJobs can't pull the same image, they share one row. Otherwise each workload gets its own, and a symptom
-// joins the row of its root cause. The page must agree with the alerts, so a workload whose alert is still firing keeps
-// a row even while a replacement Job runs and there is no finding.
-import { getOrCreate } from "../library/base/index.ts";
-import { checks, isAboutRun } from "../checks/index.ts";
+// If 30 CronJobs can't pull the same image, that's one problem. Otherwise a workload has one per check, as it has one
+// alert per check, and a symptom joins its root cause. The page must agree with the alerts, so an alert that is still
+// firing keeps its problem even while a replacement Job runs and there is no finding.
+import { alertedCheckOf, checks, isAboutRun } from "../checks/index.ts";
 import {
   alertedCause,
-  byAge,
+  byStatus,
+  byTrouble,
   causeLabel,
+  changesExitCode,
   type Finding,
   kubectl,
   parseWorkloadKey,
   raisesAlert,
   rfc3339,
+  suspectedCause,
   workloadKeyOf,
 } from "../cluster/findings/index.ts";
 import {
+  isUrgent,
   type ObjectName,
-  ownerIdOf,
   type PageFindings,
   type PageProblem,
   type ProblemList,
 } from "../cluster/findings/page/index.ts";
 import type { WorkloadAlert } from "./alerts/workload-alert.ts";
 
-const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
-const MAX_MEMBERS = 50;
+type AlertsByWorkload = ReadonlyMap<string, readonly WorkloadAlert[]>;
 
-/** Returns the page's rows, up to `MAX_PROBLEMS` per list. `listed` must be sorted worst first, then oldest first. */
+/** Returns all problems, in the order of `stalewatch jobs`. `listed` must be sorted worst first, then oldest first. */
 export function pageFindings(listed: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
   const byWorkload = Map.groupBy(alerts, ({ workload }) => workload);
-  const findings = withoutLoneCauses([...listed, ...createStandIns(byWorkload, listed)]);
+  const findings = [...listed, ...createStandIns(byWorkload, listed)].toSorted(
+    (a, b) => byStatus(a, b) || byTrouble(a, b),
+  );
+  const lone = withLoneCause(findings);
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
     findings.filter(({ object }) => names.has(object.name)).map((one) => [objectKey(one.object), one]),
@@ -40,70 +44,66 @@ export function pageFindings(listed: readonly Finding[], alerts: readonly Worklo
     const cause = finding.causedBy && byObject.get(objectKey(finding.causedBy));
     return cause ? rootOf(cause) : finding;
   };
-  const groups = Array.from(
-    Map.groupBy(findings, (finding) => groupKey(rootOf(finding))).values(),
-    (members): ProblemGroup => {
-      const worst = rootOf(members[0] as Finding);
-      const siblings = pickList(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
-      const own = siblings.filter(({ cause }) => cause === alertedCause(worst));
-      const root = describeLikeAlert(worst, members, own);
-      // A missing leader has its own alert rule, so it isn't among the workload alerts.
-      const hasAlert =
-        root.reason === "LeaseNotRenewed" ? raisesAlert(root) : own.length > 0 && root.state !== "queued";
-      return { id: rowId(root), members, root, raisesAlert: hasAlert };
-    },
-  );
-  groups.sort(worstAndNewestFirst);
+  const sharedCauseOf = (finding: Finding): string | undefined => (lone.has(finding) ? undefined : finding.cause);
+  const keyOf = (root: Finding): string =>
+    inList(root, causeId(sharedCauseOf(root)) ?? problemKey(workloadKeyOf(root), alertedCheckOf(root), byWorkload));
+  const problems = Array.from(Map.groupBy(findings, (finding) => keyOf(rootOf(finding))).values(), (members) => {
+    const worst = members[0] as Finding;
+    return { members, worst, root: rootOf(worst) };
+  })
+    .sort((a, b) => byStatus(a.worst, b.worst) || byTrouble(a.root, b.root))
+    .map(({ members, root }) => buildProblem(root, sharedCauseOf(root), members, byWorkload));
   const totals = { stuck: 0, failed: 0, queued: 0, muted: 0, critical: 0 };
-  const room = { ...MAX_PROBLEMS };
-  const problems: PageProblem[] = [];
-  for (const group of groups) {
-    const { root } = group;
-    const list = pickList(root);
+  for (const { list, finding } of problems) {
     totals[list] += 1;
-    if (list === "stuck" && root.severity === "critical") totals.critical += 1;
-    if (room[list]-- > 0) problems.push(buildProblem(group));
+    if (list === "stuck" && finding.severity === "critical") totals.critical += 1;
   }
-  const used = checks.filter(({ id }) => problems.some(({ finding }) => finding.check === id));
+  const usedIds = new Set(problems.map(({ finding }) => finding.check));
+  const used = checks.filter(({ id }) => usedIds.has(id));
   return {
     problems,
-    omitted: groups.length - problems.length,
+    omitted: 0,
+    omittedMatches: 0,
     totals,
     checks: Object.fromEntries(used.map(({ id, explanation, healthyCase }) => [id, { explanation, healthyCase }])),
   };
 }
 
-interface ProblemGroup extends Pick<PageProblem, "id" | "raisesAlert"> {
-  readonly root: Finding;
-  readonly members: readonly Finding[];
+/**
+ * Identifies a problem of a workload. A later phase is the same problem: its alert is covered by the first phase's, or
+ * that one quotes it.
+ */
+function problemKey(workload: string, check: string, alerts: AlertsByWorkload): string {
+  const own = alerts.get(workload) ?? [];
+  const alert =
+    own.find((one) => one.check === check) ?? own.find(({ finding }) => finding && alertedCheckOf(finding) === check);
+  const first = own.find(({ name, coveredBy }) => name === alert?.coveredBy && coveredBy === "") ?? alert;
+  return `${workload}/${first?.check ?? check}`;
 }
 
 /** A cause such as an image belongs in its workload's row, unless it affects other workloads too, or has an alert of its own. */
-function withoutLoneCauses(findings: readonly Finding[]): readonly Finding[] {
+function withLoneCause(findings: readonly Finding[]): ReadonlySet<Finding> {
   const byCause = Map.groupBy(
     findings.filter((one) => one.cause !== undefined && alertedCause(one) === ""),
     ({ cause }) => cause,
   );
-  const lone = new Set([...byCause.values()].filter((all) => new Set(all.map(workloadKeyOf)).size === 1).flat());
-  return findings.map((finding) => {
-    if (!lone.has(finding)) return finding;
-    const { cause: _, ...own } = finding;
-    return own;
-  });
+  return new Set([...byCause.values()].filter((all) => new Set(all.map(workloadKeyOf)).size === 1).flat());
 }
 
 /**
- * Returns a stand-in finding for each workload that is still alerting but has no finding to show, because a new Job has
+ * Returns a stand-in finding for each alert that is still firing but has no finding to show, because a new Job has
  * replaced the one that was in trouble.
  */
-function createStandIns(
-  alerts: ReadonlyMap<string, readonly WorkloadAlert[]>,
-  listed: readonly Finding[],
-): readonly Finding[] {
-  const shown = new Set(listed.filter((one) => pickList(one) !== "muted" && one.state !== "queued").map(workloadKeyOf));
-  return [...alerts].flatMap(([key, [alert]]) => {
-    if (!alert || shown.has(key)) return [];
-    return alert.finding ? { ...alert.finding, state: "stuck" } : retryFinding(alert);
+function createStandIns(alerts: AlertsByWorkload, listed: readonly Finding[]): readonly Finding[] {
+  const shown = new Set(
+    listed
+      .filter((finding) => isUrgent({ list: pickList(finding) }))
+      .map((finding) => problemKey(workloadKeyOf(finding), alertedCheckOf(finding), alerts)),
+  );
+  return [...alerts.values()].flat().flatMap((alert) => {
+    if (alert.coveredBy !== "" || shown.has(`${alert.workload}/${alert.check}`)) return [];
+    if (!alert.finding) return retryFinding(alert);
+    return alert.finding.state === "pending" ? { ...alert.finding, state: "stuck", severity: alert.severity } : [];
   });
 }
 
@@ -140,7 +140,7 @@ function retryFinding({ workload, check, message, sinceMs, retriedBy = "" }: Wor
  */
 function describeLikeAlert(worst: Finding, members: readonly Finding[], alerts: readonly WorkloadAlert[]): Finding {
   const alert = alerts.findLast(({ finding, coveredBy }) => coveredBy === "" && (!finding || isAboutRun(finding)));
-  if (!alert || !isAboutRun(worst) || worst.severity === "critical" || worst.cause !== undefined) return worst;
+  if (!alert || !isAboutRun(worst) || worst.severity === "critical") return worst;
   const described =
     members.find(({ object, causedBy }) => object.uid === alert.finding?.object.uid && !causedBy) ?? worst;
   const root =
@@ -149,63 +149,79 @@ function describeLikeAlert(worst: Finding, members: readonly Finding[], alerts: 
   return { ...root, since: rfc3339(alert.sinceMs), sinceSource: "the first sign of this workload's problem" };
 }
 
-function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {
-  const sharing = ({ root, members }: ProblemGroup): number => (root.cause === undefined ? 1 : members.length);
-  return (
-    Number(b.root.severity === "critical") - Number(a.root.severity === "critical") ||
-    Number(b.raisesAlert) - Number(a.raisesAlert) ||
-    sharing(b) - sharing(a) ||
-    byAge(b.root, a.root)
-  );
-}
-
-function buildProblem(group: ProblemGroup): PageProblem {
-  const { id, root, members: all } = group;
+function buildProblem(
+  worst: Finding,
+  cause: string | undefined,
+  all: readonly Finding[],
+  alerts: AlertsByWorkload,
+): PageProblem {
+  const list = pickList(worst);
+  const ownAlerts = list === "muted" ? [] : alertsOf(worst, alerts);
+  const root = cause === undefined ? describeLikeAlert(worst, all, ownAlerts) : worst;
+  const id = inList(worst, causeId(cause) ?? `${workloadKeyOf(root)}/${root.check}`);
   // Leave out the age, which would change the state on every update, and the UIDs, which don't compress.
-  const { ageSeconds: _, cause, ...others } = root;
+  const { ageSeconds: _, cause: __, ...others } = root;
   // The page names only a cause that several findings share.
   const finding = all.length > 1 && cause !== undefined ? { ...others, cause } : others;
-  const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
-    const isOther = member.check !== root.check && !member.causedBy && member.cause === undefined;
+  const members = (all.length > 1 ? all : []).map((member) => {
+    const isOther = member.check !== root.check && !member.causedBy && cause === undefined;
     return {
       ...objectName(member),
-      id: ownerIdOf(member),
+      owner: member.owner.name,
       since: member.since,
       ...(isOther && { problem: member.message }),
     };
   });
+  // A missing leader has its own alert rule, so it isn't among the workload alerts.
+  const hasAlert = root.reason === "LeaseNotRenewed" ? raisesAlert(root) : ownAlerts.length > 0 && list !== "queued";
   return {
     id,
-    list: pickList(root),
+    aliases: [...new Set(all.flatMap((member) => idsOf(member, alerts)))].filter((alias) => alias !== id),
+    list: isUrgent({ list }) && isUrgent({ list: pickList(root) }) ? pickList(root) : list,
     finding: { ...finding, object: objectName(root) },
     size: all.length,
-    raisesAlert: group.raisesAlert,
+    raisesAlert: hasAlert,
     members,
   };
 }
 
-function pickList({ state, severity, silencedUntil, laterSuccess }: Finding): ProblemList {
-  if (state === "queued") return state;
-  if (severity === "info" || silencedUntil !== undefined || laterSuccess !== undefined) return "muted";
-  return state === "failed" ? state : "stuck";
+/** Returns the alerts about the same problem as the finding. */
+function alertsOf(finding: Finding, alerts: AlertsByWorkload): readonly WorkloadAlert[] {
+  const workload = workloadKeyOf(finding);
+  const key = problemKey(workload, alertedCheckOf(finding), alerts);
+  return (alerts.get(workload) ?? []).filter(
+    ({ cause, check }) => cause === alertedCause(finding) && problemKey(workload, check, alerts) === key,
+  );
 }
 
-/** Caches each finding's group, because most findings survive an update unchanged. An entry ends with its finding. */
-const keys: WeakMap<Finding, string> = new WeakMap();
-
-function groupKey(finding: Finding): string {
-  return getOrCreate(keys, finding, () => nameRow(finding, workloadKeyOf(finding)));
+/** Returns the ids with which an alert, a dashboard or a URL that someone copied earlier may refer to a finding. */
+function idsOf(finding: Finding, alerts: AlertsByWorkload): readonly string[] {
+  const { object, owner, check } = finding;
+  const workload = workloadKeyOf(finding);
+  const names = [workload, workload.split("/", 3).join("/"), `${object.namespace}/${owner.kind}/${owner.name}`];
+  const cause = causeId(finding.cause ?? suspectedCause(finding));
+  return [
+    ...names.map((name) => `${name}/${check}`),
+    ...alertsOf(finding, alerts).map((alert) => `${workload}/${alert.check}`),
+    ...(cause === undefined ? [] : [cause]),
+  ];
 }
 
-function rowId(root: Finding): string {
-  return nameRow(root, `${workloadKeyOf(root)}/${root.check}`);
+/** A finding is a problem if it makes `stalewatch jobs --exit-code` fail, or if it raises an alert. */
+function pickList(finding: Finding): ProblemList {
+  if (finding.state === "queued") return "queued";
+  if (!changesExitCode(finding) && !raisesAlert(finding)) return "muted";
+  return finding.state === "failed" ? "failed" : "stuck";
 }
 
-/** Muted and queued findings get separate rows, because they appear in other lists. */
-function nameRow(finding: Finding, ownName: string): string {
+function causeId(cause: string | undefined): string | undefined {
+  return cause === undefined ? undefined : `cause/${causeLabel(cause)}`;
+}
+
+/** Muted and queued findings are kept apart from the others, because they appear in other lists. */
+function inList(finding: Finding, id: string): string {
   const list = pickList(finding);
-  const name = finding.cause === undefined ? ownName : `cause/${causeLabel(finding.cause)}`;
-  return list === "muted" || list === "queued" ? `${name}/${list}` : name;
+  return isUrgent({ list }) ? id : `${id}/${list}`;
 }
 
 function objectName({ object: { kind, namespace, name } }: Finding): ObjectName {

@@ -35,12 +35,15 @@ export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
  */
 export class Sidecar {
   readonly #options: SidecarOptions;
+  readonly #program: string;
   readonly #meter: PrometheusMeter;
   readonly #urls: PromiseWithResolvers<ListenerUrls> = Promise.withResolvers<ListenerUrls>();
 
-  constructor(options: SidecarOptions) {
+  /** `program` is how the user starts Stalewatch in a shell, for the commands on the status page. */
+  constructor(options: SidecarOptions, program: string = "stalewatch") {
     const { env = {}, maxSeries = defaults.maxSeries, version } = options;
     this.#options = options;
+    this.#program = program;
     // The first definition of a metric counts, and this one has the labels that the user has chosen.
     const alertSince = alertSinceWith(options.ownerLabels?.map(exportedLabelName) ?? []);
     this.#meter = new PrometheusMeter({ catalog: [alertSince, ...catalog], version, maxSeries, ...env });
@@ -95,6 +98,7 @@ export class Sidecar {
       page: { layout: monitorLayout, assets: pageAssets },
       process: {
         scope: namespaces.join(", ") || "All namespaces",
+        program: this.#program,
         lagBudgetSeconds: lagBudgetMs / 1_000,
         scrapeNotes: serviceMonitorNotes(client, monitor.source.discovery, env.clock, signal),
       },

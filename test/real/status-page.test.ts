@@ -59,17 +59,14 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     expect([await page.innerText("#pause"), await page.inputValue("#q")]).toEqual(["Pause", ""]);
   });
 
-  test("keeps the focus during updates, offers findings that would move it, and pauses", async () => {
+  test("keeps the focus during updates, announces new findings, and pauses", async () => {
     const namespace = await states.namespace("updates", ["export-1", "export-2"]);
     const page = await open(await states.sidecar({ namespaces: ["updates"] }));
     await page.focus(".row a.open");
     const focused = await focusedText(page);
     await namespace.createJob({}, { name: "export-3" });
     await shows(page, "#announcement", "New finding: Job export-3");
-    expect([await focusedText(page), await page.locator(".row").count()]).toEqual([focused, 1]);
-    await page.getByRole("button", { name: "1 new finding" }).press("Enter");
-    // The newest problem heads the page.
-    expect(await focusedText(page)).toContain("Job export-3 is stuck");
+    expect([await focusedText(page), await page.locator(".row").count()]).toEqual([focused, 2]);
 
     await page.press("#idle-queues summary", "Enter");
     await namespace.deleteJob("Background", "export-3");
@@ -94,7 +91,7 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     forward.halfOpen();
     await page.clock.fastForward(16_000);
     await shows(page, "#banner", /This page is \d+\ss old.*port-forward/s);
-    expect(await page.title()).toBe("Old data: 3 stuck - Stalewatch");
+    expect(await page.title()).toBe("Old data: 4 problems - Stalewatch");
     expect(await defectsOf(page)).toEqual([]);
     await page.unrouteAll();
     forward.cut();
@@ -105,7 +102,7 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
   test("shows the summary and each command without JavaScript", async () => {
     const page = await newTab(browser, { javaScriptEnabled: false });
     await page.goto(shopUrl);
-    expect(await page.innerText("h1")).toContain("is stuck");
+    expect(await page.innerText("h1")).toContain("has failed");
     expect(await page.locator("code:visible", { hasText: /^kubectl / }).count()).toBe(4);
   });
 

@@ -10,7 +10,7 @@ export * from "./finding.ts";
 export * from "./labels.ts";
 export * from "./log.ts";
 export * from "./order.ts";
-export { nodeCause, SharedCauses } from "./shared-causes.ts";
+export { nodeCause, SharedCauses, suspectedCause } from "./shared-causes.ts";
 export {
   BEFORE_START,
   blamesController,

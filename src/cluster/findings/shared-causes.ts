@@ -55,7 +55,8 @@ export class SharedCauses {
   }
 }
 
-function suspectedCause({ node, suspect }: Finding): string | undefined {
+/** The cause that the finding gets if others agree with it. */
+export function suspectedCause({ node, suspect }: Finding): string | undefined {
   return node === undefined ? suspect : nodeCause(node);
 }
 

@@ -11,6 +11,7 @@ import {
   type Page,
   type PageState,
   pluralize,
+  type Problem,
   type Section,
   section,
   spacedDuration,
@@ -20,6 +21,7 @@ import {
 import { logLines, WHY_NO_LOG } from "../../cluster/findings/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
 import { controllerHeadline } from "./headline.ts";
+import { matchesController, objectLabel } from "./search.ts";
 import { quoteOfLog, ruledOutLines, isStopped, joinStopped } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
@@ -41,7 +43,15 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
-  summaries: ({ controllers }) => problemSummaries(controllers.listed.filter(({ hasProblem }) => hasProblem)),
+  problems: ({ controllers }) => problemsOf(controllers.listed.filter(({ hasProblem }) => hasProblem)),
+  unknowns: ({ controllers }) =>
+    controllers.listed
+      .filter(({ isInDoubt }) => isInDoubt)
+      .map(({ name, why }) => ({
+        tone: "warning",
+        headline: `Stalewatch cannot determine whether controller ${name} is working`,
+        why,
+      })),
   counters({ controllers: { listed } }) {
     const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
     const unknown = listed.filter(({ status }) => status === "unknown").length;
@@ -63,7 +73,7 @@ export const controllersSection: Section<ControllersPage["state"]> = {
 
 /** A broken controller harms more than one Job, so its summary comes first, unless it only sums up the findings of Jobs. */
 export const brokenControllersSection: Section<ControllersPage["state"]> = {
-  summaries: ({ controllers }) => problemSummaries(controllers.listed.filter(isBroken)),
+  problems: ({ controllers }) => problemsOf(controllers.listed.filter(isBroken)),
 };
 
 function isBroken({ hasProblem, finding }: PageController): boolean {
@@ -77,13 +87,19 @@ function chooseTone({ status, hasProblem }: PageController): Tone {
 }
 
 /** A program that has stopped is one problem, however many controllers it runs. */
-function problemSummaries(problems: readonly PageController[]): readonly Summary[] {
-  const isRepeated = (one: PageController): boolean =>
-    isStopped(one) && problems.find((other) => isStopped(other) && other.program === one.program) !== one;
-  return problems.filter((one) => !isRepeated(one)).map(problemSummary);
+function problemsOf(controllers: readonly PageController[]): readonly Problem[] {
+  const groups = Map.groupBy(controllers, (one) =>
+    isStopped(one) ? `program/${one.program}` : `controller/${one.name}`,
+  );
+  return Array.from(groups, ([id, same]) => ({
+    ...summaryOf(same[0] as PageController),
+    id,
+    list: ID,
+    matches: (page) => same.some((controller) => matchesController(page, controller)),
+  }));
 }
 
-function problemSummary(controller: PageController): Summary {
+function summaryOf(controller: PageController): Summary {
   const { name, why, finding, resources, waiting } = controller;
   const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
@@ -110,10 +126,7 @@ function typesOf(resources: readonly string[]): string {
 }
 
 function renderControllers(page: ControllersPage, shown?: Summary): Content {
-  const all = page.state.controllers.listed.filter(({ name, program, status, why, resources, ...lists }) => {
-    const objects = [...lists.waitingObjects, ...lists.loops].map(objectLabel);
-    return matches(page, name, program, status, why, ...resources, ...objects);
-  });
+  const all = page.state.controllers.listed.filter((controller) => matchesController(page, controller));
   const foldable = page.view.show || page.view.q ? [] : all.filter(({ observations }) => !observations);
   const idle = foldable.filter(({ status }) => status === "idle");
   const working = foldable.filter(({ status }) => status === "ok");
@@ -180,7 +193,8 @@ const REASONS: Readonly<Record<PageWaitingObject["reason"], string>> = {
  * Renders a controller's objects, next steps and evidence. Alerts link to the list of controllers, so a problem's
  * details start out unfolded there.
  */
-function details({ now, view }: ControllersPage, controller: PageController): Content {
+function details(page: ControllersPage, controller: PageController): Content {
+  const { now, view } = page;
   const { name, waiting, waitingObjects, loops, finding, evidence, hasProblem, log, noLog } = controller;
   const items = [
     ...waitingObjects.map(
@@ -195,18 +209,14 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   if (items.length === 0 && !finding) return false;
   const unlisted = waiting - waitingObjects.length;
   const said = noLog ? `No log: ${WHY_NO_LOG[noLog]}.` : quoteOfLog(controller);
-  const content = html`${said && html`<p class="after">${said}</p>`}${excerptOf(log)}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
+  const content = html`${said && html`<p class="after">${said}</p>`}${excerptOf(log)}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(page, step.command)}</div>`)}
     ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
     ${ruledOutLines(finding).map((line) => html`<p class="soft">${line}</p>`)}
     ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;
-  if (view.show === ID && hasProblem) return content;
+  if ((view.show === ID && hasProblem) || view.q) return content;
   const id = `controller-${encodeURIComponent(name.toWellFormed())}`;
   const what = items.length > 0 ? "Objects" : "Evidence";
   return folded(id, finding ? `${what} and next steps` : what, content);
-}
-
-function objectLabel({ kind, namespace, name }: Pick<PageWaitingObject, "kind" | "namespace" | "name">): string {
-  return `${kind} ${namespace && `${namespace}/`}${name}`;
 }
 
 function sinceSourceText({ sinceSource }: PageWaitingObject): string {

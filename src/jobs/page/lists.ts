@@ -4,19 +4,20 @@ import {
   command,
   type Content,
   folded,
+  foldedUnlessFiltered,
   html,
   type Html,
   icon,
   linkTo,
-  matches,
   pluralize,
   section,
   spacedDuration,
   stateLine,
-  type Tone,
+  typed,
   type View,
 } from "../../library/status/page/index.ts";
 import {
+  isUrgent,
   logLines,
   type PageProblem,
   parseWorkloadKey,
@@ -26,73 +27,33 @@ import {
   withLogLine,
   errorFirst,
 } from "../../cluster/findings/page/index.ts";
-import type { JobsPage as Page } from "./state.ts";
-
-/** Rows on the first page. Links lead to all of them. */
-const FIRST_ROWS = 25;
+import { matchesProblem, wantedMembers } from "./search.ts";
+import type { JobsPage as Page, JobsState } from "./state.ts";
+import { alertText, isShared, namespacesText, problemHeadline, rowTitle, toneOf, whereOf } from "./texts.ts";
 
 /** Returns the problems of a list that match the filter. */
 function problemsIn(page: Page, ...lists: readonly ProblemList[]): readonly PageProblem[] {
-  return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
-    const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
-    return (
-      lists.includes(problem.list) &&
-      matches(
-        page,
-        ...names,
-        finding.owner.name,
-        workloadKeyOf(finding),
-        finding.check,
-        finding.reason,
-        finding.severity,
-        finding.message,
-      )
+  return page.state.findings.problems.filter((one) => lists.includes(one.list) && matchesProblem(page, one));
+}
+
+/** The problems of one workload share a row. */
+export function rowKey(problem: PageProblem): string {
+  return isShared(problem) || !isUrgent(problem) ? problem.id : workloadKeyOf(problem.finding);
+}
+
+/** The problems of each row. An entry ends with its state. */
+const rowsOfStates: WeakMap<readonly PageProblem[], ReadonlyMap<string, readonly PageProblem[]>> = new WeakMap();
+
+/** Names the other problems of the same workload, each with a link. */
+export function alsoLinks({ findings: { problems } }: JobsState, view: View, problem: PageProblem): readonly Html[] {
+  const byRow = rowsOfStates.get(problems) ?? Map.groupBy(problems, rowKey);
+  rowsOfStates.set(problems, byRow);
+  return (byRow.get(rowKey(problem)) ?? [])
+    .filter(({ id }) => id !== problem.id)
+    .map(
+      (other) =>
+        html`<span>Also: <a href="${linkTo(view, { finding: other.id })}">${problemHeadline(other)}</a> <span class="soft">(${other.finding.check})</span></span>`,
     );
-  });
-}
-
-export function toneOf({ list, finding: { severity } }: PageProblem): Tone {
-  return list === "muted" || severity === "info" ? "calm" : severity;
-}
-
-function countOf({ size, members }: PageProblem): string {
-  const [kind = "", other] = new Set(members.map((member) => member.kind));
-  return pluralize(size, other ? "object" : kind);
-}
-
-/** Whether the problem is a cause that several objects share, such as a quota. */
-function isShared({ size, finding }: PageProblem): boolean {
-  return size > 1 && finding.cause !== undefined;
-}
-
-/** Names the workload, or the cause that several share. */
-function rowTitle(problem: PageProblem): string {
-  if (isShared(problem)) return `${problem.finding.cause}: ${countOf(problem)}`;
-  const { name, work } = parseWorkloadKey(workloadKeyOf(problem.finding));
-  return work ? `${name} (${work})` : name;
-}
-
-export function problemHeadline(problem: PageProblem): string {
-  const { finding } = problem;
-  if (!isShared(problem) || finding.object.kind === "Lease") return finding.headline;
-  const verb = finding.state === "failed" ? "have failed" : `are ${finding.state}`;
-  return `${countOf(problem)} ${verb} because of ${finding.cause}`;
-}
-
-function namespacesText({ finding, members }: PageProblem): string {
-  const all = [...new Set([finding.object, ...members].map(({ namespace }) => namespace || "the cluster"))];
-  return all.length > 4 ? `${all.slice(0, 3).join(", ")} and others` : all.join(", ");
-}
-
-export function whereOf(problem: PageProblem): string {
-  return `${isShared(problem) ? "" : `${problem.finding.owner.kind} `}in ${namespacesText(problem)}`;
-}
-
-export function alertText({ raisesAlert, finding }: PageProblem): string {
-  if (finding.silencedUntil !== undefined) return "silenced";
-  if (raisesAlert) return "raises an alert";
-  if (finding.laterSuccess !== undefined) return "no alert, because a later run succeeded";
-  return finding.alertsFrom === undefined ? "no alert" : "no alert unless it keeps failing";
 }
 
 /** Renders a link to the details of a problem. Its id lets the focus return to it. */
@@ -100,34 +61,24 @@ export function openLink(view: View, { id }: PageProblem, text: string, classes 
   return html`<a class="open ${classes}" id="open-${encodeURIComponent(id.toWellFormed())}" href="${linkTo(view, { finding: id })}">${text}</a>`;
 }
 
-function problemRow(page: Page, problem: PageProblem): Html {
+export function problemRow(page: Page, problem: PageProblem): Html {
   const { check, severity, since, next } = problem.finding;
-  const first = next[0]?.command;
-  return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
+  const first = next[0]?.command && typed(page, next[0].command);
+  return html`<li class="row" id="row-${encodeURIComponent(problem.id.toWellFormed())}">${icon(toneOf(problem), toneOf(problem))}
     <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, rowTitle(problem))}
       <span class="where">${whereOf(problem)}, ${alertText(problem)}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
-      <p class="what">${errorFirst(problem.finding)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+      <p class="what">${errorFirst(problem.finding)}</p>${alsoLines(page, problem)}${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${rowTitle(problem)}">${icon("copy")}</button>`}</li>`;
 }
 
-function rows(page: Page, problems: readonly PageProblem[]): Content {
-  return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => problemRow(page, problem))}</ol>`;
+function alsoLines({ state, view }: Page, problem: PageProblem): Content {
+  return alsoLinks(state, view, problem).map((link) => html`<p class="also-has">${link}</p>`);
 }
 
-/** Renders the stuck and failed workloads as one list. Omits `answered`, which heads the page already. */
-export function problemList(page: Page, summarized?: PageProblem): Content {
-  const problems = problemsIn(page, "stuck", "failed").filter((problem) => problem !== summarized);
-  const { q } = page.view;
-  if (problems.length === 0 && !q) return false;
-  const title = summarized ? "Other problems" : "Problems";
-  const note = `${pluralize(problems.length, "problem")}, worst and newest first`;
-  const isCut = !q && problems.length > FIRST_ROWS;
-  // The links are queries, which also work without the script.
-  const content = isCut
-    ? html`${rows(page, problems.slice(0, FIRST_ROWS))}<p class="after">And ${problems.length - FIRST_ROWS} more. Show all that <a href="?show=stuck">are stuck</a> or <a href="?show=failed">have failed</a>.</p>`
-    : rows(page, problems);
-  return section(page, { id: "stuck", title, note, empty: "Nothing is stuck.", showsMatches: true }, content);
+function rows(page: Page, problems: readonly PageProblem[]): Content {
+  const firsts = Array.from(Map.groupBy(problems, rowKey).values(), ([first]) => first as PageProblem);
+  return problems.length > 0 && html`<ol class="rows">${firsts.map((problem) => problemRow(page, problem))}</ol>`;
 }
 
 export function stuckList(page: Page): Content {
@@ -149,13 +100,16 @@ export function foldedProblems(page: Page): Content {
   return Object.entries({ queued: "queued by design", muted: "silenced or not urgent" }).map(([list, text]) => {
     const problems = problemsIn(page, list as ProblemList);
     const count = problems.reduce((sum, { size }) => sum + size, 0);
-    return count > 0 && folded(`${list}-list`, `${pluralize(count, "object")} ${text}`, rows(page, problems));
+    return (
+      count > 0 &&
+      foldedUnlessFiltered(page, `${list}-list`, `${pluralize(count, "object")} ${text}`, rows(page, problems))
+    );
   });
 }
 
 export function failedList(page: Page): Content {
   const problems = problemsIn(page, "failed");
-  const note = `${pluralize(problems.length, "workload")} whose last run failed`;
+  const note = `${pluralize(problems.length, "failure")} that no later run has made up for`;
   return section(
     page,
     { id: "failed", title: "Failed", note, empty: "No failure needs attention." },
@@ -171,10 +125,7 @@ function failedSince({ finding: { since, failedInARow } }: PageProblem, now: Pag
 /** Renders the details of one problem, next to the others of its list. */
 export function detail(page: Page, problem: PageProblem): Html {
   const { view, now } = page;
-  const filtered =
-    problem.list === "stuck" || problem.list === "failed"
-      ? problemsIn(page, "stuck", "failed")
-      : problemsIn(page, problem.list);
+  const filtered = isUrgent(problem) ? problemsIn(page, "stuck", "failed") : problemsIn(page, problem.list);
   const others = filtered.includes(problem) ? filtered : [problem];
   const index = others.indexOf(problem);
   const go = (id: string | undefined, text: string, key: string): Content =>
@@ -186,7 +137,7 @@ export function detail(page: Page, problem: PageProblem): Html {
     ) => html`<li><a href="${linkTo(view, { finding: other.id })}" aria-current="${String(other === problem)}">${icon(toneOf(other), toneOf(other))}
       <b>${rowTitle(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${whereOf(other)}, ${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
   );
-  return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "problem")}, worst first</h2><ol>${items}</ol></nav>
+  return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>Jobs and related objects, worst first</h2><ol>${items}</ol></nav>
     <article class="detail"><p class="nav">${go("", "Back", "Esc")}${go(others[index - 1]?.id, "Previous", "k")}${go(others[index + 1]?.id, "Next", "j")}<span>${index + 1} of ${others.length}</span></p>
     ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${problemHeadline(problem)}</h1>${explanation(page, problem)}</article></div>`;
 }
@@ -202,12 +153,14 @@ function explanation(page: Page, problem: PageProblem): Html {
     Alert: alertText(problem),
     "Silenced until": silencedUntil,
   };
-  const members = problem.members.map(({ kind, namespace, name, since, problem: other }) => {
+  const isWanted = wantedMembers(page, problem);
+  const sorted = problem.members.toSorted((a, b) => Number(isWanted(b)) - Number(isWanted(a)));
+  const members = sorted.map(({ kind, namespace, name, since, problem: other }) => {
     return html`<li><span>${name} <span class="soft">${kind} in ${namespace}</span>${other && `: ${other}`}</span><span class="nowrap">${age(since, page.now)}</span></li>`;
   });
   const unlisted = problem.size - members.length;
   const parts = {
-    "Next steps": html`<ol class="steps">${next.map((step) => html`<li><div><p>${step.text}</p>${command(step.command)}</div></li>`)}</ol>`,
+    "Next steps": html`<ol class="steps">${next.map((step) => html`<li><div><p>${step.text}</p>${command(page, step.command)}</div></li>`)}</ol>`,
     "Termination message": terminationMessage && html`<code>${terminationMessage}</code>`,
     Log: logSection(problem),
     Timeline: timeline(page, problem),
@@ -218,9 +171,9 @@ function explanation(page: Page, problem: PageProblem): Html {
       evidence.length > 0 &&
       html`<ul class="quotes">${evidence.map((line) => html`<li><code>${line}</code></li>`)}</ul>`,
     "Why it happens": html`<p>${withCode(info?.explanation)}</p><p class="after">Healthy case: ${withCode(info?.healthyCase)}</p>
-      <div class="next"><p>Read how to fix it.</p>${command(`stalewatch explain ${check}`)}</div>`,
+      <div class="next"><p>Read how to fix it.</p>${command(page, `stalewatch explain ${check}`)}</div>`,
   };
-  return html`<p class="why">${withLogLine(message, log?.line)}</p>
+  return html`<p class="why">${withLogLine(message, log?.line)}</p>${alsoLines(page, problem)}
     <dl class="facts">${Object.entries(facts).map(([name, value]) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
 }

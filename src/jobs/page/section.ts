@@ -1,28 +1,19 @@
-import { type Summary, html, type PageState, pluralize, type Section } from "../../library/status/page/index.ts";
-import { logLines, type PageProblem, type ProblemList, errorFirst } from "../../cluster/findings/page/index.ts";
-import {
-  alertText,
-  failedList,
-  foldedProblems,
-  problemHeadline,
-  openLink,
-  problemList,
-  queuedList,
-  stuckList,
-  toneOf,
-  whereOf,
-} from "./lists.ts";
-import type { JobsPage, JobsState } from "./state.ts";
+import { html, type PageState, pluralize, type Problem, type Section } from "../../library/status/page/index.ts";
+import { errorFirst, isUrgent, logLines, type PageProblem } from "../../cluster/findings/page/index.ts";
+import { alsoLinks, failedList, foldedProblems, openLink, problemRow, queuedList, rowKey, stuckList } from "./lists.ts";
+import { matchesProblem } from "./search.ts";
+import type { JobsState } from "./state.ts";
+import { alertText, problemHeadline, toneOf, whereOf } from "./texts.ts";
 
 /** With more problems, the list needs the room that the log excerpt of the first one would take. */
 const FEW_PROBLEMS = 3;
 
-/** The part of the status page that lists failed and stuck objects. `summaries` offers its worst problem as the page's headline. */
-export const stuckSection: Section<PageState & JobsState> = {
+/** The part of the status page about failed, stuck and queued objects. */
+export const jobsSection: Section<PageState & JobsState> = {
   place: "top",
-  render: (page, summary) => [summary && problemList(page, summarized(page, summary)), foldedProblems(page)],
-  lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
-  summaries: (state) => worstOf(state, "stuck"),
+  render: foldedProblems,
+  lists: (page) => ({ stuck: () => stuckList(page), failed: () => failedList(page), queued: () => queuedList(page) }),
+  problems: (state) => state.findings.problems.filter(isUrgent).map((problem) => problemOf(state, problem)),
   counters({ findings: { totals } }) {
     const warnings = totals.stuck - totals.critical;
     // "0 critical" would contradict a critical problem of another section.
@@ -38,40 +29,33 @@ export const stuckSection: Section<PageState & JobsState> = {
     ];
   },
   notes: ({ findings: { omitted }, jobs }) => [
-    ...(omitted > 0 ? [`This page omits ${pluralize(omitted, "cause")}. Run stalewatch jobs to list them all.`] : []),
+    ...(omitted > 0
+      ? [
+          `This page omits ${pluralize(omitted, "cause")}. The filter searches them too, and stalewatch jobs lists them all.`,
+        ]
+      : []),
     ...jobs.notes,
   ],
 };
 
-export const failedSection: Section<PageState & JobsState> = {
-  lists: (page) => ({ failed: () => failedList(page) }),
-  summaries: (state) => worstOf(state, "failed"),
-};
-
-function summarized({ state }: JobsPage, summary: Summary | undefined): PageProblem | undefined {
-  return state.findings.problems.find(({ id }) => id === summary?.id);
-}
-
-function worstOf({ findings }: JobsState, list: ProblemList): readonly Summary[] {
-  const problem = findings.problems.find((one) => one.list === list);
-  if (!problem) return [];
+function problemOf(state: PageState & JobsState, problem: PageProblem): Problem {
   const { next, since, check, log } = problem.finding;
-  const why = errorFirst(problem.finding);
-  // An excerpt of one line is in `why` already.
-  const hasRoom = findings.totals.stuck + findings.totals.failed <= FEW_PROBLEMS;
-  const quote = hasRoom && log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
-  const more: Summary["more"] = (view) =>
-    html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, ${alertText(problem)}, check ${check}</span>`;
-  return [
-    {
-      id: problem.id,
-      tone: toneOf(problem),
-      headline: problemHeadline(problem),
-      why,
-      quote,
-      next: next[0],
-      since,
-      more,
-    },
-  ];
+  const { stuck, failed } = state.findings.totals;
+  return {
+    id: problem.id,
+    list: problem.list,
+    matches: (page) => matchesProblem(page, problem),
+    row: { key: rowKey(problem), render: (page) => problemRow({ ...page, state }, problem) },
+    tone: toneOf(problem),
+    headline: problemHeadline(problem),
+    why: errorFirst(problem.finding),
+    // An excerpt of one line is in `why` already.
+    quote: stuck + failed <= FEW_PROBLEMS && log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt),
+    next: next[0],
+    since,
+    more: (view) => [
+      html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, ${alertText(problem)}, check ${check}</span>`,
+      alsoLinks(state, view, problem),
+    ],
+  };
 }

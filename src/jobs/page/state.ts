@@ -4,10 +4,9 @@ import type { JobsReport } from "../report.ts";
 
 /** What the page knows about Jobs. */
 export interface JobsState extends FindingsState {
-  /** `young`: the number of pending findings. `isStarting`: some objects still wait for their first evaluation. */
+  /** `young`: the number of pending findings. */
   readonly jobs: Pick<JobsReport, "objects" | "notes" | "unread"> & {
     readonly young: number;
-    readonly isStarting: boolean;
   };
 }
 

@@ -7,7 +7,7 @@ import { renderDocument } from "./page/document.ts";
 import { EventStream } from "./page/event-stream.ts";
 import type { Layout } from "./page/layout.ts";
 import type { PageState, ProcessInfo } from "./page/state.ts";
-import { parseView } from "./page/view.ts";
+import { parseView, searchOf, type View } from "./page/view.ts";
 
 /** A report before the server adds its time. */
 export type Undated<A extends { readonly at: string }> = Omit<A, "at">;
@@ -118,21 +118,37 @@ function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv
       return pages.send(request, response, request.url, async () => {
         return {
           contentType: `text/${type}; charset=utf-8`,
-          body: Buffer.from(await render(request.url.replace(/^[^?]*/, ""))),
+          body: Buffer.from(await render(queryIn(request))),
         };
       });
     });
   };
-  file("/", "html", (query) => renderDocument(layout, { state: read(), view: parseView(query), now: env.clock.now() }));
+  const cut = (state: PageState, view: View): PageState => layout.findings?.cut(state, view) ?? state;
+  file("/", "html", (query) => {
+    const view = parseView(query);
+    return renderDocument(layout, { state: cut(read(), view), view, now: env.clock.now() });
+  });
   file("/page.js", "javascript", async () => (await assets()).script);
   file("/page.css", "css", async () => (await assets()).styles);
-  const readPacked = (): PageState => layout.findings?.pack(read()) ?? read();
-  const events = new EventStream(readPacked, sources.signal, env);
+  const readForSearches = (): ((search: string) => PageState) => {
+    const state = read();
+    return (search) => layout.findings?.pack(cut(state, parseView(search))) ?? state;
+  };
+  const events = new EventStream(readForSearches, sources.signal, env);
   app.get("/api/v1/events", (request, response) => {
     if (events.isFull) return sendError(response, 503, "BUSY", "too many open pages: close some");
     const once = request.method === "HEAD" || request.query["once"] !== undefined;
-    events.add(response, { encoding: request.acceptsEncodings("br") || request.acceptsEncodings("gzip"), once });
+    const search = searchOf(parseView(queryIn(request)));
+    events.add(response, {
+      encoding: request.acceptsEncodings("br") || request.acceptsEncodings("gzip"),
+      once,
+      search,
+    });
   });
+}
+
+function queryIn({ url }: Request): string {
+  return url.replace(/^[^?]*/, "");
 }
 
 /** Prometheus needs a scrape at least every two minutes. */
@@ -142,6 +158,7 @@ function pageState({ parts, process: { metrics, ...process } }: StatusSources, c
   const isScraped = metrics.unreadMs < UNSCRAPED_AFTER_MS;
   const common = {
     at: new Date(clock.now()).toISOString(),
+    cutFor: null,
     process: { ...process, isScraped, scrapeNotes: isScraped ? [] : (process.scrapeNotes?.() ?? []) },
   };
   return Object.assign(common, ...parts.map((part) => part.pageState?.())) as PageState;

@@ -8,49 +8,71 @@ import {
   type PageState,
   pluralize,
   queuesSection,
+  searchOf,
   type Section,
   syncPeriodSection,
 } from "../../library/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
-import { brokenControllersSection, controllersSection } from "../../controllers/page/index.ts";
-import { cronJobsSection, type CronJobsState } from "../../jobs/cronjobs/page/index.ts";
-import { openProblem, packFindings, unpackFindings } from "../../cluster/findings/page/index.ts";
-import { detail, failedSection, problemHeadline, problemList, type JobsState } from "../../jobs/page/index.ts";
+import { brokenControllersSection, controllersSection, cutControllers } from "../../controllers/page/index.ts";
+import { cronJobsSection, type CronJobsState, cutCronJobs } from "../../jobs/cronjobs/page/index.ts";
+import { isUrgent, openProblem, packFindings, unpackFindings } from "../../cluster/findings/page/index.ts";
+import { cutFindings, detail, type JobsState } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../lag/targets/page/index.ts";
-import { stuckObjectsSection, withoutControllerLeases } from "./leases.ts";
+import { objectsSection } from "./leases.ts";
 
-type SidecarPageState = PageState & JobsState & ControllersState & CronJobsState & TargetsState;
+type SidecarPageState = PageState &
+  JobsState &
+  ControllersState &
+  CronJobsState &
+  TargetsState & {
+    /** The namespaces of everything that the page could list. `cut` adds them. */
+    readonly namespaces?: readonly string[];
+    /** An own cache that may have missed changes since another one went stale. */
+    readonly unconfirmedCache: string | null;
+  };
 
 const findingList: FindingList<SidecarPageState> = {
-  entries: ({ findings }) =>
-    findings.problems.map((problem) => ({ id: problem.id, headline: problemHeadline(problem) })),
-  opened: (page) => openProblem(page)?.id,
+  opened(page) {
+    const problem = openProblem(page);
+    return problem && { id: problem.id, isExact: [problem.id, ...problem.aliases].includes(page.view.finding) };
+  },
   detail(page) {
     const problem = openProblem(page);
     return problem && detail(page, problem);
   },
-  matches: problemList,
-  notListed({ findings: { problems, omitted } }) {
-    const isCut = problems.some(({ size, members }) => size > Math.max(1, members.length));
-    return omitted > 0 || isCut
-      ? "It has resolved, or does not fit on this page. Run stalewatch jobs to list everything."
-      : "It has probably resolved. Alerts take a few more minutes to clear.";
+  namespaces: ({ namespaces = [] }) => namespaces,
+  cut(state, view) {
+    const findings = cutFindings(state.findings, view);
+    const cronJobs = cutCronJobs(state.cronJobs, view);
+    const controllers = cutControllers(state.controllers, view);
+    const isWhole = findings === state.findings && cronJobs === state.cronJobs && controllers === state.controllers;
+    const cutFor = isWhole ? null : searchOf(view);
+    return { ...state, findings, cronJobs, controllers, cutFor, namespaces: namespacesIn(state) };
   },
-  title(state) {
-    const { stuck } = withoutControllerLeases(state).findings.totals;
-    return stuck > 0 ? `${stuck} stuck` : undefined;
-  },
-  held: (state, { findings }) => ({ ...state, findings }),
+  omitted: ({ findings: { problems, totals, omittedMatches } }) => ({
+    all: totals.stuck + totals.failed - problems.filter(isUrgent).length,
+    matching: omittedMatches,
+  }),
   pack: packFindings,
   unpack: unpackFindings,
 };
 
+function namespacesIn({ findings, cronJobs, controllers }: SidecarPageState): readonly string[] {
+  const objects = [
+    ...findings.problems.flatMap(({ finding, members }) => [finding.object, ...members]),
+    ...cronJobs.listed,
+    ...controllers.listed.flatMap(({ waitingObjects, loops }) => [...waitingObjects, ...loops]),
+  ];
+  return [...new Set(objects.map(({ namespace }) => namespace))].toSorted();
+}
+
 function ownProblem(state: SidecarPageState): string | undefined {
   const problem = ownCacheProblem(state, (resource) => resource === "jobs.batch" || resource === "pods");
   if (problem !== undefined) return problem;
-  if (state.jobs.isStarting) return "It has not evaluated all objects yet.";
   const unread = state.jobs.unread.find(({ required }) => required);
-  return unread && `It has not read all ${unread.what}: ${unread.message}`;
+  if (unread) return `It has not read all ${unread.what}: ${unread.message}`;
+  if (state.unconfirmedCache === null) return undefined;
+  return `One of its caches was stale, and it has not yet confirmed that its cache of ${state.unconfirmedCache} has caught up.`;
 }
 
 function allClear({
@@ -93,10 +115,9 @@ export const monitorLayout: Layout<SidecarPageState> = {
   sections: [
     apiServerSection,
     brokenControllersSection,
-    stuckObjectsSection,
+    objectsSection,
     controllersSection,
     cachesSection,
-    failedSection,
     cronJobsSection,
     targetsSection,
     // Only the sidecar's own requeues can be late, so a count of 0 would suggest more than is known.

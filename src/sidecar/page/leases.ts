@@ -2,7 +2,7 @@
 import type { Page, PageState, Section } from "../../library/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
 import type { PageProblem } from "../../cluster/findings/page/index.ts";
-import { type JobsState, stuckSection } from "../../jobs/page/index.ts";
+import { jobsSection, type JobsState } from "../../jobs/page/index.ts";
 
 type LeasesPageState = PageState & JobsState & ControllersState;
 
@@ -15,7 +15,7 @@ function isOfController({ list, finding: { object } }: PageProblem, { controller
 }
 
 /** Removes the Leases of such controllers from the list and the totals, unless other objects are stuck because of them. */
-export function withoutControllerLeases(state: LeasesPageState): LeasesPageState {
+function withoutControllerLeases(state: LeasesPageState): LeasesPageState {
   const { problems, totals } = state.findings;
   const leases = problems.filter((problem) => problem.size === 1 && isOfController(problem, state));
   const critical = leases.filter(({ finding }) => finding.severity === "critical");
@@ -31,13 +31,9 @@ function pageWithoutLeases(page: Page<LeasesPageState>): Page<LeasesPageState> {
   return { ...page, state: withoutControllerLeases(page.state) };
 }
 
-export const stuckObjectsSection: Section<LeasesPageState> = {
-  ...stuckSection,
-  render: (page, summary) => stuckSection.render?.(pageWithoutLeases(page), summary),
-  lists: (page) => stuckSection.lists?.(pageWithoutLeases(page)) ?? {},
-  counters: (state) => stuckSection.counters?.(withoutControllerLeases(state)) ?? [],
-  summaries(state) {
-    const worst = state.findings.problems.find(({ list }) => list === "stuck");
-    return worst && isOfController(worst, state) ? [] : (stuckSection.summaries?.(state) ?? []);
-  },
+export const objectsSection: Section<LeasesPageState> = {
+  ...jobsSection,
+  lists: (page) => jobsSection.lists?.(pageWithoutLeases(page)) ?? {},
+  counters: (state) => jobsSection.counters?.(withoutControllerLeases(state)) ?? [],
+  problems: (state) => jobsSection.problems?.(withoutControllerLeases(state)) ?? [],
 };

@@ -4,6 +4,8 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { rootRoute } from "../../../src/alerting/alertmanager/routes.ts";
 import { ruleFile } from "../../../src/alerting/index.ts";
+import { isUrgent } from "../../../src/cluster/findings/page/index.ts";
+import { rowKey } from "../../../src/jobs/page/lists.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
@@ -69,14 +71,17 @@ async function play(
     const body = await exporter.scrape();
     scrapes.add(body, { instance: minute < restartAt ? "a" : "b" }, minute);
     const alerts = body.match(/^stalewatch_finding_alert_since.*/gm) ?? [];
-    const urgent = exporter.problems().filter(({ list }) => list === "stuck" || list === "failed");
+    // Like the CLI, the page keeps a failure whose later success may have been other work. It must not alert.
+    const urgent = exporter
+      .problems()
+      .filter((one) => isUrgent(one) && (one.finding.laterSuccess === undefined || one.raisesAlert));
     for (const [index, { healthySince }] of workloads.entries()) {
       const isOwn = ({ namespace }: { namespace: string }): boolean => namespace === `story-${index}`;
       const own = urgent.filter(({ finding }) => isOwn(finding.object) && finding.cause === undefined);
       moments[index]?.push({
         minute,
         healthySince,
-        rows: own.map(({ raisesAlert }) => raisesAlert),
+        rows: Array.from(Map.groupBy(own, rowKey).values(), (row) => row.some(({ raisesAlert }) => raisesAlert)),
         isInSharedRow: urgent.some(({ finding, members }) => finding.cause !== undefined && members.some(isOwn)),
         exportsAlert: alerts.some((line) => line.includes(`"story-${index}"`)),
       });

@@ -138,7 +138,11 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       ["when healthy", () => states.sidecar({ namespaces: ["ops"] }), "Nothing is stuck"],
       ["in an empty cluster", () => watched("empty", []), "There are no Jobs"],
       ["with one finding", () => watched("one", ["export"]), /Job export .*image/],
-      ["with names of 63 characters", () => watched(long, [long, "m".repeat(63)], long), /Job [mw]{63} is stuck/],
+      [
+        "with names of 63 characters",
+        () => watched(long, [long, "m".repeat(63)], long),
+        "Job import-partners has failed",
+      ],
       [
         "with one cause for 40 objects",
         () => states.sidecar({ namespaces: ["policy"] }),
@@ -152,7 +156,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     ])("with %s text", async (name, text, visible) => {
       const page = await open(await watched(name, ["export-1", "export-2"], text));
       for (const place of [".why", ".what"]) await shows(page, place, visible);
-      await expectUsable(page, "is stuck");
+      await expectUsable(page, "has failed");
       await page.fill("#q", `${text}!`);
       await shows(page, ".empty", visible);
       await page.fill("#q", "");
@@ -188,7 +192,8 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       await (
         await open(`${urls.everything}?finding=shop/Job/export-orders/image-pull`)
       ).screenshot({ path: `${folder}/status-finding.png`, fullPage: true });
-      await expectUsable(page, "40 Jobs");
+      await shows(page, "#app", "40 Jobs");
+      await expectUsable(page, await page.innerText("h1"));
       for (const counter of await page.locator(".counters li a").all()) {
         await counter.press("Enter");
         await counter.and(page.locator('[aria-current="true"]:focus')).waitFor();
@@ -204,7 +209,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       const page = await open(url);
       await shows(page, "#count-stuck", "500 warnings");
       await expectUsable(page, "is stuck");
-      await page.getByRole("link", { name: "are stuck" }).press("Enter");
+      await page.getByRole("link", { name: "Show all problems" }).press("Enter");
       await page.locator(".row").nth(499).waitFor();
       expect(await bytesOf(url)).toBeLessThan(40_000);
     });
@@ -228,6 +233,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
         // The open page has followed the restart of the sidecar.
         await shows(page, "#controllers-section", "No response to a change to Backup");
         await shows(page, ".table", /lagging|stalled/);
+        expect(await page.title()).toMatch(/^\d+ problems/);
         await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
         await page.screenshot({ path: `${screenshotFolder()}/status-demo.png` });
         await page.keyboard.press("p");

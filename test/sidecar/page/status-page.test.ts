@@ -9,6 +9,8 @@ import { Controller, defineInterval } from "../../../src/library/controller/inde
 import type { CachesReport, RequeuesReport } from "../../../src/library/status/index.ts";
 import type { JobsReport } from "../../../src/jobs/index.ts";
 import { EventStream } from "../../../src/library/status/page/event-stream.ts";
+import { renderMain } from "../../../src/library/status/page/render.ts";
+import { parseView } from "../../../src/library/status/page/view.ts";
 import type { JobsPage } from "../../../src/jobs/page/state.ts";
 import { monitorLayout } from "../../../src/sidecar/page/layout.ts";
 import { resources } from "../../../src/library/kube/index.ts";
@@ -163,7 +165,7 @@ describe("the status page", () => {
     }
   });
 
-  it("lists stuck and failed workloads together, newest first, and says which raise an alert", async () => {
+  it("lists stuck and failed workloads together, in the order of the CLI, and says which raise an alert", async () => {
     addFailedJob();
     await cluster.settle({ advance: MINUTE });
     await using sidecar = await startSidecar(cluster);
@@ -177,13 +179,24 @@ describe("the status page", () => {
       page.matchAll(/class="row".*?<a class="open.*?>(.*?)<.*?class="where">(.*?)</gs),
       ([, name, where]) => `${name}: ${where}`,
     );
-    expect(headlineOf(page)).toContain("third");
+    expect(headlineOf(page)).toContain("import");
     expect(rows).toEqual([
-      "second: Job in default, raises an alert",
       "first: Job in default, raises an alert",
-      "import: Job in default, raises an alert",
+      "second: Job in default, raises an alert",
+      "third: Job in default, raises an alert",
     ]);
     expect(["stuck", "failed", "queued"].map((id) => countOf(page, id))).toEqual([3, 1, Number.NaN]);
+  });
+
+  it("writes commands the way the user starts Stalewatch", async () => {
+    addFailedJob();
+    await using sidecar = await startSidecar(cluster);
+    const { value: state } = await eventsOf(sidecar, "?once").next();
+    const process = { ...state?.process, program: "npx stalewatch" };
+    const view = parseView("finding=default/Job/import/job-failed");
+    const { text } = renderMain(monitorLayout, { state: { ...state, process } as JobsPage["state"], view, now: 0 });
+    expect(text).toContain('data-copy="npx stalewatch explain job-failed"');
+    expect(text).not.toContain('data-copy="stalewatch');
   });
 
   it.each([true, false])("shows termination messages: %s", async (terminationMessages) => {
@@ -301,8 +314,8 @@ describe("the controllers on the status page", () => {
     const page = await pageOf(sidecar);
     expect([headlineOf(page), countOf(page, "stuck")]).toEqual([expect.stringContaining(name), stuck]);
     expect(page).toContain(`check ${check}<`);
-    expect(page).not.toContain('id="stuck-section"');
-    expect(page.includes("<title>1 stuck")).toBe(stuck === 1);
+    expect(page).not.toContain('id="problems-section"');
+    expect(page).toContain("<title>1 problem ");
     // The link of the alert still leads to the Lease.
     expect(await pageOf(sidecar, `/?finding=kube-system/Lease/${name}/stale-lock`)).toContain("Read the lease.");
   });
@@ -320,10 +333,29 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("warning unknown");
+    expect(page).toContain('data-verdict="fine"');
     expect(page).toContain("1 of 7 controllers are known to respond, and 1 cannot be checked.");
     expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
     expect(page.match(/cannot list deployments/gi)).toHaveLength(1);
     expect(page).toContain("does not serve runs.v1.example.com");
+  });
+
+  it("finds a controller by a waiting object that doesn't fit on the page", async () => {
+    await using sidecar = await startSidecar(cluster);
+    const names = [...Array.from({ length: 11 }, (_, index) => `web-${index}`), "the-last"];
+    for (const name of names) {
+      cluster.objects.create(deployments, { metadata: { name }, spec: { replicas: 1 } });
+      cluster.objects.patch(deployments, name, { status: { observedGeneration: 1 } });
+    }
+    for (const name of names) {
+      await cluster.settle({ advance: 1_000 });
+      cluster.objects.patch(deployments, name, { spec: { replicas: 2 } });
+    }
+    await cluster.settle({ advance: 10 * MINUTE });
+    expect(await pageOf(sidecar, "/?show=controllers")).not.toContain("default/the-last");
+    expect(await pageOf(sidecar, "/?q=the-last")).toMatch(/1 of 1 problem.*Deployment default\/the-last/s);
+    expect(await pageOf(sidecar, "/?namespace=default")).toContain("1 of 1 problem");
+    expect(await pageOf(sidecar, "/?namespace=kube-public")).toContain("0 of 1 problem");
   });
 
   it("does not send waiting objects again while they only grow older", async () => {
@@ -452,13 +484,37 @@ describe("a link to a finding", () => {
   });
 
   it.each([
-    [2, "It has probably resolved"],
-    [52, "does not fit on this page"],
-  ])("that is not listed among %i objects reports: %s", async (count, text) => {
+    [2, true],
+    [52, false],
+  ])("to job-9 among %i objects says that it has resolved: %s", async (count, hasResolved) => {
     for (let index = 0; index < count; index += 1) addRejectedJob(`job-${index}`);
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 5 * MINUTE });
-    expect(await pageOf(sidecar, "/?finding=default/Job/job-9/quota-exceeded")).toContain(text);
+    const page = await pageOf(sidecar, "/?finding=default/Job/job-9/quota-exceeded");
+    expect([page.includes("It has probably resolved"), page.includes("<span>job-9 ")]).toEqual([
+      hasResolved,
+      !hasResolved,
+    ]);
+  });
+
+  it("says so if it shows another problem of the workload instead", async () => {
+    addFailedJob();
+    await using sidecar = await startSidecar(cluster);
+    expect(await pageOf(sidecar, "/?finding=default/Job/import/image-pull")).toContain("The same workload has");
+    expect(await pageOf(sidecar, "/?finding=default/Job/import/job-failed")).not.toContain("is not listed");
+  });
+
+  it("opens a failure that doesn't fit on the page, which the total and the filter include", async () => {
+    const conditions = [{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime: time() }];
+    const names = [...Array.from({ length: 101 }, (_, index) => `export-shard-${index}`), "last"];
+    for (const name of names) addJob(cluster, name, { status: { startTime: time(), failed: 1, conditions } });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: MINUTE });
+    const all = await pageOf(sidecar, "/?show=problems");
+    expect([countOf(all, "problems"), all.includes("Job/last/")]).toEqual([102, false]);
+    expect(await pageOf(sidecar, "/?q=default/last")).toContain("1 of 102 problems");
+    expect(await pageOf(sidecar, "/?q=shard")).toContain("101 of 102 problems");
+    expect(headlineOf(await pageOf(sidecar, "/?finding=default/Job/last/job-failed"))).toContain("Job last");
   });
 });
 
@@ -501,11 +557,12 @@ describe("the event stream", () => {
   it("skips events for a slow reader, and then sends the full state", async () => {
     const { clock } = cluster;
     const stop = new AbortController();
-    const read = (): object => ({ fixed: true, changing: `${clock.now()}`.repeat(20_000) });
+    const read = () => (): object => ({ fixed: true, changing: `${clock.now()}`.repeat(20_000) });
     const response = Object.assign(new PassThrough(), { writeHead: () => {} });
     new EventStream(read, stop.signal, { clock, log: noopLog }).add(response as unknown as ServerResponse, {
       encoding: false,
       once: false,
+      search: "",
     });
     await cluster.settle({ advance: 40_000 });
     const chunks = response.toArray();

@@ -1,67 +1,71 @@
-import type { Page, PageState } from "../../../library/status/page/index.ts";
+import type { View } from "../../../library/status/page/index.ts";
 import type { Finding } from "../finding.ts";
-import { workloadKeyOf } from "../workload-key.ts";
 
 /** What the page knows about the findings of objects. */
 export interface FindingsState {
   readonly findings: PageFindings;
 }
 
-/** The list that a problem belongs to. `muted`: silenced, or of severity `info`. */
+/** The list that a problem belongs to. `muted`: silenced, or not urgent. Only `stuck` and `failed` count as problems. */
 export type ProblemList = "stuck" | "failed" | "queued" | "muted";
 
 export interface PageFindings {
-  /** The worst first, and then the newest. */
+  /** In the order of `stalewatch jobs`. */
   readonly problems: readonly PageProblem[];
-  /** Number of problems that do not fit. */
+  /** Number of entries that do not fit, and how many of the stuck and failed ones among them match the view. */
   readonly omitted: number;
+  readonly omittedMatches: number;
   /** Numbers of problems, including omitted ones. */
   readonly totals: Readonly<Record<ProblemList | "critical", number>>;
   readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
 }
 
-/** One row of the status page: a workload, or a cause that several share, with all its findings. */
+/** One problem of a workload, or a cause that several share, with all its findings. */
 export interface PageProblem {
   /** `cause/CAUSE`, or the workload's key and `/CHECK`. Alerts build it from their labels. */
   readonly id: string;
+  /** Other ids that open it, such as those of its members, of their alerts, and of a cause that it used to share. */
+  readonly aliases: readonly string[];
   readonly list: ProblemList;
   /** The finding that its alert describes, or else the worst and oldest one. */
   readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
   readonly size: number;
   readonly raisesAlert: boolean;
-  /** The objects of its findings, each with its `ownerIdOf`. Empty if there is only one finding. */
+  /** The objects of its findings. Empty if there is only one finding. */
   readonly members: readonly PageMember[];
 }
 
-interface PageMember extends ObjectName {
-  readonly id: string;
+export interface PageMember extends ObjectName {
+  /** The name of its owner. */
+  readonly owner: string;
   readonly since: string | null;
-  /** The message of a finding that is a second problem of the workload. */
+  /** The message of a finding that is another phase of the same problem. */
   readonly problem?: string;
 }
 
 export type ObjectName = Pick<Finding["object"], "kind" | "namespace" | "name">;
 
-export function ownerIdOf({ object, owner, check }: PageProblem["finding"]): string {
-  return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
+export function isUrgent({ list }: Pick<PageProblem, "list">): boolean {
+  return list === "stuck" || list === "failed";
 }
 
-/** Returns the problem that the user has opened. The view names it by its id, the `ownerIdOf` of one of its findings, or its alert.
- * An alert keeps its check through the phases of a problem, so its link opens the workload's row whatever that shows now. */
+/** Whether an id names the same workload as the link, whatever its check. The links of dashboards lack the work. */
+export function isOfLinkedWorkload(id: string, link: string): boolean {
+  return link.startsWith("cause/") ? id === link : id.startsWith(link.slice(0, link.lastIndexOf("/") + 1) || "/");
+}
+
+/** Returns the problem that the view's link names. If that one is gone, it returns another problem of the same workload. */
 export function openProblem({
-  state,
-  view: { finding: id },
-}: Pick<Page<PageState & FindingsState>, "state" | "view">): PageProblem | undefined {
-  const problems = id === "" ? [] : state.findings.problems;
-  const workload = id.slice(0, id.lastIndexOf("/"));
-  const check = id.slice(workload.length + 1);
-  // The links of dashboards and of earlier releases' rules lack the work.
-  const sameOwner = problems.filter(({ finding }) => workloadKeyOf(finding).split("/", 3).join("/") === workload);
+  state: { findings },
+  view: { finding: link },
+}: {
+  readonly state: FindingsState;
+  readonly view: Pick<View, "finding">;
+}): PageProblem | undefined {
+  const problems = link === "" ? [] : findings.problems;
   return (
-    problems.find((problem) => problem.id === id) ??
-    problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id)) ??
-    problems.find(({ finding }) => workloadKeyOf(finding) === workload) ??
-    sameOwner.find(({ finding }) => finding.check === check) ??
-    sameOwner[0]
+    problems.find(({ id }) => id === link) ??
+    problems.find(({ aliases }) => aliases.includes(link)) ??
+    problems.find(({ id, aliases }) => [id, ...aliases].some((one) => isOfLinkedWorkload(one, link)))
   );
 }

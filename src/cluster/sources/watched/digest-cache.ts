@@ -81,6 +81,8 @@ export class DigestCache {
   readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
   /** Why a namespace has no cache. An entry is removed when its trial list succeeds. */
   readonly #denied: Map<string | undefined, string> = new Map();
+  /** Those of these namespaces that the role doesn't cover. */
+  readonly #forbidden: Set<string | undefined> = new Set();
   readonly #stop: AbortController = new AbortController();
   readonly #tasks: Supervisor;
   readonly #confirmations: WaitConfirmer;
@@ -105,6 +107,11 @@ export class DigestCache {
       clock: options.env.clock,
     });
     if (!options.slot) this.#deliver();
+  }
+
+  /** Whether part of the type is missing, and only for lack of a permission. */
+  get isForbidden(): boolean {
+    return this.#forbidden.size > 0 && this.#forbidden.size === this.#denied.size;
   }
 
   get isDelivered(): boolean {
@@ -150,10 +157,12 @@ export class DigestCache {
         if (!this.#denied.has(namespace))
           env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
         this.#denied.set(namespace, problem);
-        if (!isForbidden(error)) this.#retryAt = env.clock.monotonic() + RETRY_MS;
+        if (isForbidden(error)) this.#forbidden.add(namespace);
+        else this.#retryAt = env.clock.monotonic() + RETRY_MS;
         continue;
       }
       this.#denied.delete(namespace);
+      this.#forbidden.delete(namespace);
       this.#caches.set(namespace, this.#start(scope));
     }
   }

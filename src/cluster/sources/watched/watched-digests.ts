@@ -210,6 +210,11 @@ export class WatchedDigests implements DigestSource {
     return [...requested, ...(this.#options.discovered?.unreadable() ?? [])];
   }
 
+  /** Returns the requested types that the role doesn't cover. */
+  forbiddenTypes(): readonly string[] {
+    return [...this.#caches.values()].filter(({ isForbidden }) => isForbidden).map(({ type }) => pluralOf(type));
+  }
+
   notes(): readonly string[] {
     return Array.from(this.#removed, noLongerServed);
   }

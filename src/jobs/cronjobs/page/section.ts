@@ -2,9 +2,11 @@ import {
   age,
   badge,
   type Content,
-  folded,
+  firstAndWanted,
+  foldedUnlessFiltered,
   html,
   type Html,
+  isInNamespace,
   matches,
   type Page,
   type PageState,
@@ -13,6 +15,7 @@ import {
   section,
   spacedDuration,
   UNKNOWN,
+  type View,
 } from "../../../library/status/page/index.ts";
 import type { CronJobSummary } from "../cronjob-summary.ts";
 
@@ -26,7 +29,22 @@ export interface CronJobsState {
 type CronJobsPage = Page<PageState & CronJobsState>;
 
 export function cronJobsState(cronJobs: readonly CronJobSummary[]): CronJobsState {
-  return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
+  return { cronJobs: { total: cronJobs.length, listed: cronJobs } };
+}
+
+/** Limits the list. Returns the same object if everything fits. */
+export function cutCronJobs(cronJobs: CronJobsState["cronJobs"], view: View): CronJobsState["cronJobs"] {
+  if (cronJobs.total <= MAX_CRONJOBS) return cronJobs;
+  return { ...cronJobs, listed: firstAndWanted(cronJobs.listed, MAX_CRONJOBS, (one) => matchesCronJob({ view }, one)) };
+}
+
+function matchesCronJob(
+  page: Pick<Page, "view">,
+  { namespace, name, schedule, state, stuckRuns }: CronJobSummary,
+): boolean {
+  return (
+    isInNamespace(page, namespace) && matches(page, `CronJob ${namespace}/${name}`, schedule, state, stuckRuns?.check)
+  );
 }
 
 /** The table of CronJobs on the status page. Those with a problem come first, and all but the first rows are folded. */
@@ -34,13 +52,14 @@ export const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", 
 
 function renderCronJobs(page: CronJobsPage): Content {
   const { total, listed } = page.state.cronJobs;
-  const all = listed.filter(({ namespace, name }) => matches(page, `${namespace}/${name}`));
+  const all = listed.filter((cronJob) => matchesCronJob(page, cronJob));
   const bad = all.filter((cronJob) => problemBadge(cronJob) ?? cronJob.stuckRuns);
   const sorted = [...new Set([...bad, ...all])];
   const rest = sorted.splice(Math.max(FIRST_ROWS, bad.length));
   const content = [
     cronJobTable(page, sorted),
-    rest.length > 0 && folded("other-cronjobs", pluralize(rest.length, "other CronJob"), cronJobTable(page, rest)),
+    rest.length > 0 &&
+      foldedUnlessFiltered(page, "other-cronjobs", pluralize(rest.length, "other CronJob"), cronJobTable(page, rest)),
     total > listed.length && html`<p class="after">Run <code>stalewatch cronjobs</code> to list all ${total}.</p>`,
   ];
   return section(

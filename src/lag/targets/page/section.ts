@@ -26,7 +26,7 @@ export interface TargetsState extends Pick<PageState, "otherQueues"> {
 
 export function targetsState(targets: readonly TargetView[]): TargetsState {
   return {
-    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader, leases = [] }) => {
+    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader, leases }) => {
       return { name, up, message, remedy, lastSuccessAt, leader, leases };
     }),
     otherQueues: targets.flatMap(({ name: target, queues }) =>
@@ -44,8 +44,8 @@ export const targetsSection: Section<TargetsPageState> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
-  // Summaries become the page's headline. The cache section provides the one for a stale cache.
-  summaries: (state) =>
+  // The cache section reports a stale cache.
+  unknowns: (state) =>
     unmeasured(state)
       .filter(({ status }) => status !== "stale")
       .map(unmeasuredSummary),
@@ -136,7 +136,7 @@ function unmeasuredSummary({ target: { name }, status, text }: TargetRow): Summa
 
 function renderTargets(page: Page<TargetsPageState>): Content {
   const items = targetRows(page.state)
-    .filter(({ target, text }) => matches(page, target.name, text))
+    .filter(({ target, status, text }) => matches(page, target.name, status, text))
     .map(({ target: { name, lastSuccessAt }, status, text }) => {
       const tone = TONES[status];
       const duration = status === "down" && lastSuccessAt && html` for ${age(lastSuccessAt, page.now)}`;

@@ -1,6 +1,6 @@
 import { clockText, html, icon } from "./html.ts";
 import type { Layout } from "./layout.ts";
-import { renderBanner, renderMain, renderTitle } from "./render.ts";
+import { renderBanner, renderMain, renderScope, renderTitle } from "./render.ts";
 import type { Page } from "./view.ts";
 
 const ICONS = html`<svg hidden>
@@ -38,9 +38,9 @@ export function renderDocument(layout: Layout, page: Page): string {
 <link rel="stylesheet" href="page.css"><script type="module" src="page.js"></script></head>
 <body>${ICONS}
 <header class="bar"><div>
-  <a class="brand" href="./"><svg aria-hidden="true"><use href="#i-mark"/></svg>stalewatch</a><span class="scope">${state.process.scope}</span>
+  <a class="brand" href="./"><svg aria-hidden="true"><use href="#i-mark"/></svg>stalewatch</a>${renderScope(layout, page)}
   <div class="find needs-js" role="search">${icon("search")}<input id="q" type="search" autocomplete="off" spellcheck="false"
-    aria-label="Filter by name, namespace, check or message" placeholder="Name, namespace or check"><kbd aria-hidden="true">/</kbd></div>
+    aria-label="Filter by name, check or message" placeholder="Filter"><kbd aria-hidden="true">/</kbd></div>
   <div class="live"><button class="button quiet" id="new" type="button" hidden></button>
     <span id="live" class="status">${icon("calm", "calm")} As of ${clockText(state.at, now)} UTC</span><button class="button needs-js" id="pause" type="button">Pause</button></div>
   <div class="tools needs-js"><button class="button quiet only-icon" id="help-open" type="button" aria-label="Keyboard shortcuts"><kbd>?</kbd></button></div>

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { PassThrough, pipeline, type Transform } from "node:stream";
 import { constants, createBrotliCompress, createGzip } from "node:zlib";
-import { messageOf, terminalJson, type Timer } from "../../base/index.ts";
+import { getOrCreate, messageOf, terminalJson, type Timer } from "../../base/index.ts";
 import type { AppEnv } from "../../server/index.ts";
 
 /** How often an event is sent. Every event contains the current time, so it doubles as a heartbeat. */
@@ -24,10 +24,26 @@ const COMPRESSORS: Readonly<Record<string, () => Transform>> = {
   gzip: () => createGzip({ flush: constants.Z_SYNC_FLUSH, memLevel: 6 }),
 };
 
+/** Returns the fields of one moment's state for a search. */
+type Snapshot = (search: string) => object;
+
+/** The state at one moment, shared by the readers with the same search. */
+interface Frame {
+  /** The JSON of each field. */
+  readonly fields: readonly string[];
+  /** The events with all fields, and with those that differ from the previous frame. Both are built on demand. */
+  whole?: Buffer;
+  changes?: Buffer;
+}
+
 interface Reader {
   readonly body: Transform;
   /** Monotonic time. */
   readonly endsAt: number;
+  /** What its page is looking for. */
+  readonly search: string;
+  /** The latest state for its search. */
+  frame: Frame;
   /** Whether it has received every event so far, and so only needs the changes. */
   isCurrent: boolean;
 }
@@ -40,18 +56,15 @@ interface Reader {
  * next tick stops the timer and drops the remembered state.
  */
 export class EventStream {
-  readonly #read: () => object;
+  readonly #read: () => Snapshot;
   readonly #env: AppEnv;
   readonly #signal: AbortSignal;
   readonly #readers: Set<Reader> = new Set();
-  /** The JSON of each field in the last event. */
-  #fields: readonly string[] = [];
-  /** The event with the whole state. It's built on demand, and dropped on each update. */
-  #whole: Buffer | undefined;
+  #snapshot: Snapshot | undefined;
   #timer: Timer | undefined;
 
   /** All streams end when the signal aborts. */
-  constructor(read: () => object, signal: AbortSignal, env: AppEnv) {
+  constructor(read: () => Snapshot, signal: AbortSignal, env: AppEnv) {
     this.#read = read;
     this.#env = env;
     this.#signal = signal;
@@ -65,9 +78,10 @@ export class EventStream {
   /** With `once`, the stream ends after the first event, so that even a proxy that buffers delivers it. */
   add(
     response: ServerResponse,
-    { encoding, once }: { readonly encoding: string | false; readonly once: boolean },
+    { encoding, once, search }: { readonly encoding: string | false; readonly once: boolean; readonly search: string },
   ): void {
-    if (!this.#timer) this.#update();
+    const snapshot = this.#snapshot ?? this.#update();
+    const frame = [...this.#readers].find((other) => other.search === search)?.frame ?? frameOf(snapshot(search));
     const compressor = COMPRESSORS[encoding || ""]?.();
     response.writeHead(200, {
       "content-type": "text/event-stream",
@@ -75,33 +89,33 @@ export class EventStream {
       ...(compressor && { "content-encoding": String(encoding) }),
     });
     const body = compressor ?? new PassThrough();
-    const reader = { body, endsAt: this.#env.clock.monotonic() + LIFETIME_MS, isCurrent: true };
+    const reader = { body, endsAt: this.#env.clock.monotonic() + LIFETIME_MS, search, frame, isCurrent: true };
     this.#readers.add(reader);
     // A client that disconnects is not an error.
     pipeline(body, response, () => this.#readers.delete(reader));
-    body.write((this.#whole ??= eventOf(this.#fields)));
+    body.write(wholeEvent(frame));
     if (once || this.#signal.aborted) body.end();
   }
 
-  #update(): void {
-    const fields = Object.entries(this.#read()).map(([name, value]) => `"${name}":${JSON.stringify(value)}`);
-    const changes = eventOf(fields.filter((field, index) => field !== this.#fields[index]));
-    this.#fields = fields;
-    this.#whole = undefined;
+  #update(): Snapshot {
+    const snapshot = (this.#snapshot = this.#read());
+    const frames = new Map<string, Frame>();
     for (const reader of this.#readers) {
-      const { body, endsAt, isCurrent } = reader;
+      const { body, endsAt, search, frame: previous, isCurrent } = reader;
+      const frame = (reader.frame = getOrCreate(frames, search, () => frameOf(snapshot(search))));
       if (body.writableEnded) continue;
       reader.isCurrent = body.writableLength === 0;
-      if (reader.isCurrent) body.write(isCurrent ? changes : (this.#whole ??= eventOf(fields)));
+      if (reader.isCurrent) body.write(isCurrent ? changeEvent(frame, previous) : wholeEvent(frame));
       if (this.#env.clock.monotonic() >= endsAt) body.end();
     }
     this.#timer = this.#env.clock.setTimer(() => this.#tick(), INTERVAL_MS, { unref: true });
+    return snapshot;
   }
 
   #tick(): void {
     this.#timer = undefined;
     try {
-      if (this.#readers.size > 0) return this.#update();
+      if (this.#readers.size > 0) return void this.#update();
     } catch (error) {
       this.#env.log.error("HTTP request failed", {
         listener: "status",
@@ -116,9 +130,20 @@ export class EventStream {
     for (const { body } of this.#readers) body.end();
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#fields = [];
-    this.#whole = undefined;
+    this.#snapshot = undefined;
   }
+}
+
+function frameOf(state: object): Frame {
+  return { fields: Object.entries(state).map(([name, value]) => `"${name}":${JSON.stringify(value)}`) };
+}
+
+function wholeEvent(frame: Frame): Buffer {
+  return (frame.whole ??= eventOf(frame.fields));
+}
+
+function changeEvent(frame: Frame, previous: Frame): Buffer {
+  return (frame.changes ??= eventOf(frame.fields.filter((field, index) => field !== previous.fields[index])));
 }
 
 function eventOf(fields: readonly string[]): Buffer {

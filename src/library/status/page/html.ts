@@ -37,9 +37,8 @@ export function badge(tone: Tone, text: string): Html {
 
 export const UNKNOWN: Html = html`<span class="soft">unknown</span>`;
 
-/** A command, or a `line` of configuration, with a button that copies it. It wraps between words. */
-export function command(text: string | null | undefined, kind: "line" | "" = ""): Content {
-  if (!text) return false;
+/** Wraps between words. */
+export function commandBlock(text: string, kind: "line" | ""): Html {
   const words = text.split(" ").map((word, index) => html`${index > 0 && " "}<span>${word}</span>`);
   return html`<div class="command ${kind}"><code>${words}</code>
     <button class="button copy needs-js" type="button" data-copy="${text}" title="Copy">${icon("copy")}<span>Copy</span></button></div>`;

@@ -1,3 +1,4 @@
+import { type Verdict, verdictOf } from "../../base/index.ts";
 import type { Content, Tone } from "./html.ts";
 import type { PageState } from "./state.ts";
 import type { Page, View } from "./view.ts";
@@ -13,10 +14,20 @@ export interface Summary {
   readonly quote?: Content;
   readonly next?: { readonly text: string; readonly command?: string | null | undefined } | undefined;
   readonly since?: string | null;
-  /** Lets a section leave out what is at the top already. */
-  readonly id?: string;
   /** A last line, such as a link to the details. */
   readonly more?: (view: View) => Content;
+}
+
+/** Something that needs attention. The total counts these, and the worst one is the page's summary. */
+export interface Problem extends Summary {
+  /** Stays the same while the problem lasts. */
+  readonly id: string;
+  /** Whether it passes the filter and belongs to the selected namespace. */
+  matches(page: Pick<Page, "view">): boolean;
+  /** The list with its details, which its row links to. */
+  readonly list: string;
+  /** Replaces the usual row. Problems with the same key share a row, so it must name them all. */
+  readonly row?: { readonly key: string; render(page: Page): Content };
 }
 
 /** `id` names the list that it leads to. */
@@ -30,26 +41,26 @@ export interface Section<S extends PageState = PageState> {
   /** Its lists that `?show=` shows alone, by their ids. */
   lists?(page: Page<S>): Readonly<Record<string, () => Content>>;
   /** Its problems, worst first. */
-  summaries?(state: S): readonly Summary[];
+  problems?(state: S): readonly Problem[];
+  /** What it should know but doesn't, which rules out an all-clear. */
+  unknowns?(state: S): readonly Summary[];
   counters?(state: S): readonly Counter[];
   /** Reasons why it is incomplete. */
   notes?(state: S): readonly string[];
 }
 
-/** The list of findings that a user can open, filter and link to. */
+/** What a page with findings adds: a user can open them, link to them and select their namespace. */
 export interface FindingList<S extends PageState> {
-  entries(state: S): readonly { readonly id: string; readonly headline: string }[];
-  /** The id of the entry that the view has opened. */
-  opened(page: Pick<Page<S>, "state" | "view">): string | undefined;
+  /** The entry that the view has opened. Unless `isExact`, the linked one is gone, and this is another of the same workload. */
+  opened(page: Pick<Page<S>, "state" | "view">): { readonly id: string; readonly isExact: boolean } | undefined;
   /** Replaces the page while an entry is open. */
   detail(page: Page<S>): Content;
-  /** Replaces the summary while there is a filter. */
-  matches(page: Page<S>): Content;
-  /** Why the entry of a link is missing. */
-  notListed(state: S): string;
-  title(state: S): string | undefined;
-  /** The new state with the old entries, while a user reads them. */
-  held(state: S, before: S): S;
+  /** The namespaces that a user can select. */
+  namespaces(state: S): readonly string[];
+  /** Limits the size of the whole state, and keeps what the view is looking for. Runs on the server. */
+  cut(state: S, view: View): S;
+  /** How many problems `cut` has left out, and how many of those match its view. */
+  omitted(state: S): { readonly all: number; readonly matching: number };
   /** The state as the server sends it, with entries that compress better. */
   pack(state: S): S;
   /** Restores the entries in the fields of an event. */
@@ -60,7 +71,7 @@ export interface FindingList<S extends PageState> {
 export interface Layout<S extends PageState = PageState> {
   /** How a sentence about the process begins. */
   readonly name: string;
-  /** Of two problems with the same tone, that of the earlier section is the summary. */
+  /** Critical problems come first. Apart from that, problems keep the order of the first section that has them. */
   readonly sections: readonly Section<S>[];
   readonly findings?: FindingList<S>;
   /** Restores a lost connection. */
@@ -70,20 +81,41 @@ export interface Layout<S extends PageState = PageState> {
   allClear(state: S): Pick<Summary, "headline" | "why">;
 }
 
-/** Never returns "all clear" while this process cannot see the cluster. */
-export function chooseSummary(layout: Layout, state: PageState): Summary {
-  if (state.outage) return outageSummary(state.outage);
-  const candidates = layout.sections.flatMap((section) => section.summaries?.(state) ?? []);
-  const worst = candidates.find(({ tone }) => tone === "critical") ?? candidates[0];
-  if (worst) return worst;
-  if (layout.ownProblem(state) === undefined) return { tone: "ok", ...layout.allClear(state) };
-  return {
-    tone: "warning",
-    headline: "The state of the cluster is unknown",
-    why: "This process is not aware of any problems, but its data is out of date.",
-    next: { text: "Check the connection and the permissions.", command: "stalewatch doctor" },
-  };
+/** What the page says about the cluster. Its headline, its title and its total all come from here. */
+export interface Assessment {
+  readonly verdict: Verdict;
+  /** Worst first. */
+  readonly problems: readonly Problem[];
+  /** Includes the problems that don't fit on the page. */
+  readonly total: number;
+  readonly summary: Summary;
+  /** Whether the summary describes something that isn't known, instead of a problem or an all-clear. */
+  readonly isUnknown: boolean;
 }
+
+export function assess(layout: Layout, state: PageState): Assessment {
+  const all = layout.sections.flatMap((section) => section.problems?.(state) ?? []);
+  const problems = Array.from(Map.groupBy(all, ({ id }) => id).values(), ([first]) => first as Problem).toSorted(
+    (a, b) => Number(b.tone === "critical") - Number(a.tone === "critical"),
+  );
+  const total = problems.length + (layout.findings?.omitted(state).all ?? 0);
+  const outage = state.outage ? [outageSummary(state.outage)] : [];
+  const unknowns = [
+    ...outage,
+    ...(layout.ownProblem(state) === undefined ? [] : [OUT_OF_DATE]),
+    ...layout.sections.flatMap((section) => section.unknowns?.(state) ?? []),
+  ];
+  const verdict = verdictOf({ hasProblem: total > 0, unknowns: unknowns.map(({ headline }) => headline) });
+  const [summary = { tone: "ok", ...layout.allClear(state) }] = [...outage, ...problems, ...unknowns];
+  return { verdict, problems, total, summary, isUnknown: verdict === "unknown" && outage.length === 0 };
+}
+
+const OUT_OF_DATE: Summary = {
+  tone: "warning",
+  headline: "The state of the cluster is unknown",
+  why: "This process is not aware of any problems, but its data is out of date.",
+  next: { text: "Check the connection and the permissions.", command: "stalewatch doctor" },
+};
 
 export const MAY_BE_OUTDATED = "New problems may be missing here, and fixed ones may still be listed.";
 

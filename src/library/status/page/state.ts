@@ -7,6 +7,8 @@ import { isWatchCache } from "../watch-cache.ts";
 export interface PageState {
   readonly at: string;
   readonly process: ProcessInfo;
+  /** If some list was too long to send whole: the search (see `searchOf`) whose matches it includes. */
+  readonly cutFor: string | null;
   /** The page says it once, instead of each thing that it could not read. */
   readonly outage: Outage | null;
   readonly caches: readonly PageCache[];
@@ -20,6 +22,8 @@ export interface PageState {
 export interface ProcessInfo {
   /** Such as "All namespaces". */
   readonly scope: string;
+  /** How the user starts Stalewatch in a shell, such as `npx stalewatch`. */
+  readonly program?: string;
   /** The lag above which a cache is stale. */
   readonly lagBudgetSeconds?: number;
   /** False if nothing has read the metrics for some minutes. */

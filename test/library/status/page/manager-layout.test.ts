@@ -122,7 +122,7 @@ describe("the page of a Manager", () => {
       caches: [{ target: "self", resource, state: "lagging", lower: 40, message: "it has lacked a write for 40s" }],
       ownControllers: [{ name: "runner", skips: [{ resource, count: 1, waitSeconds }] }],
     } as unknown as ManagerState;
-    expect(ownCachesSection.summaries?.(state)).toMatchObject([
+    expect(ownCachesSection.problems?.(state)).toMatchObject([
       { headline: `The cache of jobs.batch is stale: ${evidence}` },
     ]);
   });
@@ -132,6 +132,7 @@ describe("the page of a Manager", () => {
     cluster.faults.failRequests({ match: { resource: "jobs" }, status: 403 });
     cluster.faults.breakWatches();
     await cluster.settle({ advance: 120_000 });
+    expect(await read()).not.toMatch(/\w\.\./);
     const page = await read();
     expect(headlineOf(page)).toBe("The cache of jobs.batch has stalled: it lacks a permission");
     expect(sectionOf(page, "answer")).toContain("Grant list and watch");

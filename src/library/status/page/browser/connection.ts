@@ -5,7 +5,12 @@ import type { PageState } from "../state.ts";
 const POLL_AFTER_MS = 5_000;
 /** After this much silence, the state counts as out of date. */
 const OLD_AFTER_MS = 15_000;
-/** A hidden tab closes its stream after this long, because a browser only allows six connections per host. */
+/** If nothing at all has arrived by then, not even the first poll's response, the page says that it isn't live. */
+const NEVER_LIVE_AFTER_MS = 7_000;
+/**
+ * A hidden tab closes its stream after this long, because a browser only allows six connections per host. It keeps
+ * polling, so that its title stays true.
+ */
 const CLOSE_HIDDEN_AFTER_MS = 60_000;
 
 /**
@@ -20,6 +25,9 @@ export class Connection {
   readonly #onUpdate: () => void;
   #stream: EventSource | undefined;
   #poll: EventSource | undefined;
+  /** What the page is looking for, and what it was looking for when it last connected. */
+  #search: string;
+  #requestedSearch = "";
   /**
    * The browser's clock may be wrong, so we only use differences. We can't use the monotonic clock, because it stops
    * while a laptop sleeps.
@@ -28,10 +36,11 @@ export class Connection {
   #triedAt: number = Date.now();
   #visibleAt: number = Date.now();
 
-  constructor(layout: Layout, onUpdate: () => void) {
+  constructor(layout: Layout, search: string, onUpdate: () => void) {
+    this.#search = search;
     this.#layout = layout;
     this.#onUpdate = onUpdate;
-    this.#stream = this.#open("");
+    this.#stream = this.#open();
   }
 
   /** The server's wall time in milliseconds. */
@@ -40,18 +49,28 @@ export class Connection {
   }
 
   get isOld(): boolean {
-    return this.#silentMs > OLD_AFTER_MS;
+    return this.#silentMs > (this.state ? OLD_AFTER_MS : NEVER_LIVE_AFTER_MS);
   }
 
   get #silentMs(): number {
     return Math.abs(Date.now() - this.#receivedAt);
   }
 
+  get #isUnseen(): boolean {
+    return document.hidden && Date.now() - this.#visibleAt > CLOSE_HIDDEN_AFTER_MS;
+  }
+
+  /** Asks the server for the matches of a search, unless the state has everything anyway. */
+  search(search: string): void {
+    this.#search = search;
+    if (typeof this.state?.cutFor === "string" && search !== this.#requestedSearch) this.retry();
+  }
+
   /** Call it every second. */
   check(): void {
     if (!document.hidden) this.#visibleAt = Date.now();
-    if (Date.now() - this.#visibleAt > CLOSE_HIDDEN_AFTER_MS) this.#stream?.close();
-    else if (Math.min(this.#silentMs, Math.abs(Date.now() - this.#triedAt)) > POLL_AFTER_MS) this.retry();
+    if (this.#isUnseen) this.#stream?.close();
+    if (Math.min(this.#silentMs, Math.abs(Date.now() - this.#triedAt)) > POLL_AFTER_MS) this.retry();
   }
 
   /** Polls once. It also replaces the stream, whose buffered events would be older than the poll's response. */
@@ -59,21 +78,24 @@ export class Connection {
     this.#triedAt = Date.now();
     this.#stream?.close();
     this.#poll?.close();
-    const poll = (this.#poll = this.#open("?once"));
+    const poll = (this.#poll = this.#open("once"));
     poll.onerror = () => poll.close();
     poll.addEventListener("message", () => {
       poll.close();
-      this.#stream = this.#open("");
+      if (this.#poll === poll && !this.#isUnseen) this.#stream = this.#open();
     });
   }
 
-  #open(query: string): EventSource {
-    const source = new EventSource(`api/v1/events${query}`);
+  #open(mode: "once" | "" = ""): EventSource {
+    this.#requestedSearch = this.#search;
+    const query = [this.#search, mode].filter(Boolean).join("&");
+    const source = new EventSource(`api/v1/events${query && `?${query}`}`);
     source.onmessage = ({ data }: MessageEvent<string>) => {
       const fields = JSON.parse(data) as Partial<PageState>;
       this.state = { ...this.state, ...(this.#layout.findings?.unpack(fields) ?? fields) } as PageState;
       this.#receivedAt = Date.now();
       this.#onUpdate();
+      this.search(this.#search);
     };
     return source;
   }

@@ -1,13 +1,12 @@
 import morphdom from "morphdom";
 import { pluralize } from "../../../base/index.ts";
 import { ageText, clockText, html, type Html, icon } from "../html.ts";
-import { chooseSummary, type FindingList, type Layout } from "../layout.ts";
-import { renderBanner, renderMain, renderTitle } from "../render.ts";
+import { assess, type Layout } from "../layout.ts";
+import { banner, renderBanner, renderMain, renderScope, renderTitle } from "../render.ts";
 import type { PageState } from "../state.ts";
-import { type Page, parseView, type View } from "../view.ts";
+import { type Page, parseView, queryOf, searchOf, type View } from "../view.ts";
 import { Connection } from "./connection.ts";
-
-type Entry = ReturnType<FindingList<PageState>["entries"]>[number];
+import { HeldRows } from "./held-rows.ts";
 
 /** Returns an element that document.ts always renders. */
 export function part(id: string): HTMLElement {
@@ -19,133 +18,150 @@ export function announce(text: string): void {
 }
 
 /**
- * Draws the page, and keeps it from shifting while someone reads it.
+ * Draws the page whenever the state or the view changes.
  *
- * If a new finding arrives while the pointer is over the list, the old rows stay, and a "1 new finding" button appears.
- * They stay until the user clicks it, or until an update arrives after they have moved away. The exception is a page
- * that says all is well: it shows a new problem at once.
+ * Until the first state arrives, which behind some proxies is never, it asks the server to render each view instead.
  */
 export class Screen {
   readonly connection: Connection;
   view: View = parseView(location.hash);
   #shown: PageState | undefined;
+  #problemIds: ReadonlySet<string> = new Set();
   #added: ReadonlySet<string> = new Set();
   #isPaused = false;
   #isOld = false;
+  /** The query of the view that the server has rendered, or is rendering. */
+  #rendered: string;
+  readonly #held: HeldRows = new HeldRows();
   readonly #layout: Layout;
 
-  constructor(layout: Layout) {
+  /** `rendered` is the view in the document. */
+  constructor(layout: Layout, rendered: View) {
     this.#layout = layout;
-    this.connection = new Connection(layout, () => this.update({ force: false }));
+    this.#rendered = queryOf(rendered);
+    this.connection = new Connection(layout, searchOf(this.view), () => this.update({ force: false }));
   }
 
   update({ force }: { force: boolean }): void {
     const { state } = this.connection;
-    if (!state || (this.#isPaused && this.#shown && !force)) return;
     const before = this.#shown;
-    const { added, moves, held } = changesBetween(this.#layout, before ?? state, state);
-    const waits = moves && !force && canWait(this.#layout, held, state);
-    if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
-    this.#shown = waits ? held : state;
-    showUpdateButton(waits, added);
-    this.#draw();
+    if (!state || (this.#isPaused && before && !force)) return;
+    this.#shown = state;
+    this.#noteAdded(state, before);
+    this.#draw({ mayHold: !force });
     if (!before && this.view.finding) focusHeading();
   }
 
-  /** Shows the view that the URL selects. After a finding is closed, the focus returns to its row. */
-  navigate(): void {
+  /**
+   * Shows the view that the URL selects. After a finding is closed, the focus returns to its row. On the way back or
+   * forward through the history, the browser restores the scroll position.
+   */
+  navigate({ isTraversal }: { isTraversal: boolean }): void {
     const state = this.#shown;
-    const closed = state && this.#layout.findings?.opened({ state, view: this.view });
+    const closed = state && this.#layout.findings?.opened({ state, view: this.view })?.id;
     this.view = parseView(location.hash);
-    this.#draw();
-    if (this.view.finding) return focusHeading();
+    this.connection.search(searchOf(this.view));
+    if (!state) return void this.#drawOnServer();
+    this.#draw({ mayHold: false });
+    if (this.view.finding) focusHeading();
+    if (!isTraversal) scrollTo(0, 0);
+    if (this.view.finding) return;
     const link = closed ? document.getElementById(`open-${encodeURIComponent(closed.toWellFormed())}`) : undefined;
     link?.closest("details")?.setAttribute("open", "");
-    if (document.activeElement !== part("q")) link?.focus();
+    if (document.activeElement !== part("q")) link?.focus({ preventScroll: isTraversal });
   }
 
   togglePause(): void {
     this.#isPaused = !this.#isPaused;
     part("pause").textContent = this.#isPaused ? "Resume" : "Pause";
-    if (this.#isPaused) this.#draw();
+    if (this.#isPaused) this.#draw({ mayHold: false });
     else this.update({ force: true });
   }
 
-  /** Updates the ages and checks the connection. Call it every second. */
+  /** Updates the ages, releases held rows and checks the connection. Call it every second. */
   tick(): void {
     const { connection } = this;
     connection.check();
-    if (!this.#shown || this.#isPaused) return;
-    if (connection.isOld !== this.#isOld) this.#draw();
+    if (!this.#shown) return this.#waitForState();
+    if (this.#isPaused) return;
+    if (connection.isOld !== this.#isOld || this.#held.missing !== undefined) this.#draw({ mayHold: true });
     for (const time of part(this.#isOld ? "banner" : "app").querySelectorAll("time")) {
       const text = ageText(time.dateTime, connection.now);
       if (time.textContent !== text) time.textContent = text;
     }
   }
 
-  #draw(): void {
+  #noteAdded(state: PageState, before: PageState | undefined): void {
+    const { problems } = assess(this.#layout, state);
+    const known = this.#problemIds;
+    this.#problemIds = new Set(problems.map(({ id }) => id));
+    // Another search brings other problems, which aren't new.
+    if (before?.cutFor !== state.cutFor) return;
+    const added = problems.filter(({ id }) => !known.has(id));
+    if (added[0]) announce(`New finding: ${added[0].headline}`);
+    if (added[0] || known.size !== problems.length) this.#added = new Set(added.map(({ id }) => id));
+  }
+
+  #draw({ mayHold }: { mayHold: boolean }): void {
     const state = this.#shown;
     if (!state) return;
     const isOld = (this.#isOld = this.connection.isOld);
     const now = isOld || this.#isPaused ? Date.parse(state.at) : this.connection.now;
     const page: Page = { state, view: this.view, now, isOld, added: this.#added };
     const focused = document.activeElement;
-    replace("app", renderMain(this.#layout, page));
-    replace("banner", renderBanner(this.#layout, { ...page, now: this.connection.now }));
-    const problem = isOld ? "Offline" : state.outage && "Not live";
-    const live = problem ? html`${icon("warning", "warning")} ${problem}` : html`${icon("live", "ok")} Live`;
-    replace(
-      "live",
-      html`<span id="live" class="status">${this.#isPaused ? html`${icon("pause", "calm")} Paused at ${clockText(state.at, now)}` : live}</span>`,
-    );
+    this.#held.during(() => replace("app", renderMain(this.#layout, page).text, mayHold ? this.#held : undefined));
+    showUpdateButton(this.#held.missing);
+    replace("banner", renderBanner(this.#layout, { ...page, now: this.connection.now }).text);
+    replace("scope", renderScope(this.#layout, page).text);
+    if (this.#isPaused) showStatus(html`${icon("pause", "calm")} Paused at ${clockText(state.at, now)}`);
+    else if (isOld) showStatus(html`${icon("warning", "warning")} Offline`);
+    else showStatus(state.outage ? NOT_LIVE : html`${icon("live", "ok")} Live`);
     document.title = renderTitle(this.#layout, page);
     if (focused !== document.activeElement) restoreFocus(focused);
   }
+
+  #waitForState(): void {
+    void this.#drawOnServer();
+    if (!this.connection.isOld || document.getElementById("retry")) return;
+    const why = html`<p>No updates are arriving, so reload the page to see changes. A proxy may be blocking api/v1/events.</p>`;
+    part("banner").insertAdjacentHTML("afterbegin", banner(["This page is not live", why], true).text);
+    showStatus(NOT_LIVE);
+  }
+
+  async #drawOnServer(): Promise<void> {
+    const query = queryOf(this.view);
+    if (query === this.#rendered) return;
+    this.#rendered = query;
+    const response = await fetch(`./?${query}`).catch(() => undefined);
+    const text = response?.ok ? await response.text() : undefined;
+    if (this.#shown || query !== this.#rendered || text === undefined) return;
+    const rendered = new DOMParser().parseFromString(text, "text/html");
+    for (const id of ["app", "banner", "scope"]) replace(id, rendered.getElementById(id) ?? part(id));
+    document.title = rendered.title;
+    this.#waitForState();
+  }
 }
 
-interface Changes {
-  readonly added: readonly Entry[];
-  readonly moves: boolean;
-  /** The new state with the old entries. */
-  readonly held: PageState;
+const NOT_LIVE = html`${icon("warning", "warning")} Not live`;
+
+function showStatus(status: Html): void {
+  replace("live", html`<span id="live" class="status">${status}</span>`.text);
 }
 
-function changesBetween({ findings }: Layout, before: PageState, after: PageState): Changes {
-  if (!findings) return { added: [], moves: false, held: after };
-  const [old, current] = [findings.entries(before), findings.entries(after)];
-  const ids = new Set(old.map(({ id }) => id));
-  const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
-  return { added: current.filter(({ id }) => !ids.has(id)), moves, held: findings.held(after, before) };
-}
-
-function canWait(layout: Layout, held: PageState, current: PageState): boolean {
-  const hidesProblem = chooseSummary(layout, held).tone === "ok" && chooseSummary(layout, current).tone !== "ok";
-  return !hidesProblem && isReading();
-}
-
-function isReading(): boolean {
-  const lists = ":is(.rows, .notes, .answer):has(.open)";
-  const isSelecting =
-    getSelection()?.isCollapsed === false && getSelection()?.anchorNode?.parentElement?.closest(lists);
-  return Boolean(isSelecting || document.querySelector(`.detail, ${lists}:is(:hover, :has(:is(a, button):focus))`));
-}
-
-function showUpdateButton(waits: boolean, added: readonly Entry[]): void {
-  const [first] = added;
-  const text = first ? pluralize(added.length, "new finding") : "Findings changed";
-  if (first && part("new").textContent !== text) announce(`New finding: ${first.headline}`);
-  part("new").textContent = waits ? text : "";
-  part("new").hidden = !waits;
+function showUpdateButton(missing: number | undefined): void {
+  const text = missing ? pluralize(missing, "new finding") : "Update list";
+  part("new").textContent = missing === undefined ? "" : text;
+  part("new").hidden = missing === undefined;
 }
 
 /** Changes only what differs, which keeps selections, scroll positions and open lists. */
-function replace(id: string, markup: Html): void {
+function replace(id: string, markup: string | Element, held?: HeldRows): void {
   // Its declarations describe the CommonJS module, but the bundle has the ES module.
-  (morphdom as unknown as typeof morphdom.default)(part(id), markup.text, {
+  (morphdom as unknown as typeof morphdom.default)(part(id), markup, {
     onBeforeElUpdated(from, to) {
       if (from instanceof HTMLDetailsElement) to.toggleAttribute("open", from.open);
       const showsCopied = from.dataset["copied"] !== undefined && from.dataset["copy"] === to.dataset["copy"];
-      return !showsCopied && !from.isEqualNode(to);
+      return !showsCopied && !from.isEqualNode(to) && !held?.holds(from, to);
     },
   });
 }
@@ -158,6 +174,5 @@ function restoreFocus(element: Element | null): void {
 
 function focusHeading(): void {
   document.querySelector('.list [aria-current="true"]')?.scrollIntoView({ block: "nearest" });
-  scrollTo(0, 0);
   document.querySelector("h1")?.focus({ preventScroll: true });
 }

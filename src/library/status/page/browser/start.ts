@@ -8,15 +8,33 @@ let screen: Screen;
 const filter = part("q") as HTMLInputElement;
 const help = part("help") as HTMLDialogElement;
 
+/** Whether the current history entry was created by typing in the filter. Further keys then replace it. */
+let isTyping = false;
+
 /** Draws immediately, so that the next key finds the new page. */
 function go(address: string): void {
   history.pushState(null, "", address);
-  followAddress();
+  followAddress({ isTraversal: false });
 }
 
-function followAddress(): void {
-  screen.navigate();
+function followAddress(how: { isTraversal: boolean }): void {
+  isTyping = false;
+  screen.navigate(how);
   filter.value = screen.view.q;
+}
+
+function followFilter(): void {
+  history[isTyping ? "replaceState" : "pushState"](null, "", linkTo(screen.view, { q: filter.value, finding: "" }));
+  isTyping = true;
+  screen.navigate({ isTraversal: false });
+}
+
+/** Follows a link within the page, unless the user wants it in another tab. */
+function followLink(event: MouseEvent): void {
+  const address = (event.target as Element).closest('a[href^="#"]')?.getAttribute("href");
+  if (!address || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
+  event.preventDefault();
+  go(address);
 }
 
 function step(by: 1 | -1): void {
@@ -32,9 +50,9 @@ function currentRow(): Element | null | undefined {
 }
 
 function goBack(): void {
-  const { finding, q, show } = screen.view;
-  const change: Partial<View> = finding ? { finding: "" } : { q: "", show: "" };
-  if (finding || q || show) go(linkTo(screen.view, change));
+  const { finding, q, namespace, show } = screen.view;
+  const change: Partial<View> = finding ? { finding: "" } : { q: "", namespace: "", show: "" };
+  if (finding || q || namespace || show) go(linkTo(screen.view, change));
   else filter.blur();
 }
 
@@ -98,11 +116,16 @@ const KEYS: Readonly<Record<string, () => void>> = {
 
 /** Call it once. */
 export function startPage(layout: Layout): void {
+  const rendered = parseView(location.search);
   // Alerts link with a query, because a login page would drop a fragment.
   if (location.search)
     history.replaceState(null, "", location.pathname + linkTo(parseView(location.hash || location.search)));
-  screen = new Screen(layout);
-  addEventListener("hashchange", followAddress);
+  screen = new Screen(layout, rendered);
+  addEventListener("popstate", () => followAddress({ isTraversal: true }));
+  addEventListener("click", followLink);
+  addEventListener("change", ({ target }) => {
+    if (target instanceof HTMLSelectElement) go(linkTo(screen.view, { namespace: target.value, finding: "" }));
+  });
   addEventListener("click", ({ target }) => {
     const button = (target as Element).closest("button");
     BUTTONS[button?.id ?? ""]?.();
@@ -113,15 +136,15 @@ export function startPage(layout: Layout): void {
     if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
     const whileTyping: typeof KEYS = { Enter: () => step(1) };
     const shortcuts = (part("keys") as HTMLInputElement).checked ? KEYS : {};
+    // In the list of namespaces, letters jump to a name.
+    if (target instanceof HTMLSelectElement) return;
     const action = key === "Escape" ? goBack : (target === filter ? whileTyping : shortcuts)[key];
     if (!action) return;
     event.preventDefault();
     action();
   });
-  filter.addEventListener("input", () => {
-    history.replaceState(null, "", linkTo(screen.view, { q: filter.value, finding: "" }));
-    screen.navigate();
-  });
+  filter.addEventListener("input", followFilter);
+  filter.addEventListener("blur", () => (isTyping = false));
   filter.value = screen.view.q;
   document.documentElement.classList.add("js");
   setInterval(() => screen.tick(), 1_000);

@@ -1,14 +1,15 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
-import { badge, type Content, folded, html, type Html, type Tone } from "../html.ts";
-import { type Summary, runbook, type Section } from "../layout.ts";
+import { badge, type Content, html, type Html, type Tone } from "../html.ts";
+import { type Problem, runbook, type Section } from "../layout.ts";
 import type { PageCache, PageState } from "../state.ts";
-import { matches, type Page, section } from "../view.ts";
+import { foldedUnlessFiltered, matches, type Page, section } from "../view.ts";
 
 export const cachesSection: Section = {
   place: "wide",
   render: renderCaches,
   lists: (page) => ({ caches: () => renderCaches(page) }),
-  summaries: ({ caches }) => staleCaches(caches.filter(({ isServer }) => !isServer)).map(cacheSummary),
+  // A stale cache of this process is no fault of the cluster. It makes the state of the cluster unknown.
+  problems: ({ caches }) => staleCaches(caches.filter(({ isServer, own }) => !isServer && !own)).map(cacheProblem),
   counters(state) {
     const caches = withOneServer(state.caches);
     const stale = staleCaches(caches);
@@ -31,15 +32,19 @@ export function isHealthyCache({ state }: Pick<PageCache, "state">): boolean {
 
 /** A late API server makes everything else look late, so its summary comes before those of other sections. */
 export const apiServerSection: Section = {
-  summaries({ caches }) {
+  problems({ caches }) {
     const server = serverCache(caches);
     if (!server || server.state === "fresh") return [];
     const { tone, why, alert } = LAGGING_SERVER;
     const isLagging = server.state === "lagging";
+    const headline = `The API server's watch cache ${isLagging ? LAGGING_SERVER.verb : "is behind etcd"}`;
     return [
       {
+        id: "api-server",
+        list: "caches",
+        matches: (page) => matchesCache(page, server, headline),
         tone: isLagging ? tone : "warning",
-        headline: `The API server's watch cache ${isLagging ? LAGGING_SERVER.verb : "is behind etcd"}`,
+        headline,
         why: `Its lag for ${server.resource} is ${lagText(server)}. ${why}`,
         next: runbook(alert),
       },
@@ -61,19 +66,19 @@ function withOneServer(caches: readonly PageCache[]): readonly PageCache[] {
   return server ? [server, ...caches.filter(({ isServer }) => !isServer)] : caches;
 }
 
-/** Returns why the caches of this process that it cannot do without are not up to date. */
+/** Returns why the caches of this process are not up to date. One that it can do without only counts while it is in use. */
 export function ownCacheProblem(state: PageState, isNeeded: (resource: string) => boolean): string | undefined {
-  const needed = state.caches.filter(({ own, resource }) => own && isNeeded(resource));
-  const unsynced = unsyncedCacheProblem(needed);
+  const used = state.caches.filter(
+    (cache) => cache.own && (isNeeded(cache.resource) || (cache.own.synced && cache.state !== "stopped")),
+  );
+  const unsynced = unsyncedCacheProblem(used);
   if (unsynced !== undefined) return unsynced;
-  for (const cache of needed) {
-    const { resource, lower } = cache;
-    if ((lower ?? 0) <= (state.process.lagBudgetSeconds ?? 0)) continue;
-    const isServerBehind = state.caches.some((other) => other.isServer && other.resource === resource);
-    const cause = isServerBehind ? " The API server's watch cache is behind etcd." : "";
-    return `The lag of its cache of ${resource} is ${lagText(cache)}.${cause}`;
-  }
-  return undefined;
+  const budget = state.process.lagBudgetSeconds ?? 0;
+  const cache = staleCaches(used)[0] ?? used.find(({ lower }) => (lower ?? 0) > budget);
+  if (!cache) return undefined;
+  const isServerBehind = state.caches.some((other) => other.isServer && other.resource === cache.resource);
+  const cause = isServerBehind ? " The API server's watch cache is behind etcd." : "";
+  return `The lag of its cache of ${cache.resource} is ${lagText(cache)}.${cause}`;
 }
 
 /** Returns why one of these caches of this process has not synced, or receives no updates. */
@@ -86,15 +91,46 @@ export function unsyncedCacheProblem(caches: readonly PageCache[]): string | und
   return undefined;
 }
 
-function cacheSummary(cache: StaleCache): Summary {
-  const { tone, resource, verb, why, message, alert } = cache;
-  const headline = `The cache of ${resource} in ${processOf(cache)} ${verb}`;
-  return { tone, headline, why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`, next: runbook(alert) };
+function cacheProblem(cache: StaleCache): Problem {
+  const { tone, target, resource, why, message, alert } = cache;
+  return {
+    id: `cache/${target}/${resource}`,
+    list: "caches",
+    matches: (page) => matchesCache(page, cache),
+    tone,
+    headline: headlineOf(cache),
+    why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`,
+    next: runbook(alert),
+  };
 }
 
-/** A name or an address at the start keeps its case. */
+function headlineOf(cache: StaleCache): string {
+  return `The cache of ${cache.resource} in ${processOf(cache)} ${cache.verb}`;
+}
+
+export function matchesCache(page: Pick<Page, "view">, cache: PageCache, ...more: readonly string[]): boolean {
+  const { target, resource, state, message, reason, remedy, own } = cache;
+  const ifStale = staleCaches([cache]).flatMap((stale) => [headlineOf(stale), stale.why, stale.tone]);
+  const status = own?.synced ? "synced" : undefined;
+  return matches(
+    page,
+    target,
+    processOf(cache),
+    resource,
+    state,
+    status,
+    message,
+    reason,
+    remedy,
+    own?.lastError,
+    ...ifStale,
+    ...more,
+  );
+}
+
+/** A name or an address at the start keeps its case. The text may already end with a period. */
 export function sentence(text: string): string {
-  return `${text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.`;
+  return `${text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/\.$/, "")}.`;
 }
 
 interface StaleState {
@@ -167,9 +203,7 @@ function lagText({ state, lower, upper }: PageCache): string {
 
 function renderCaches(page: Page): Content {
   const { state } = page;
-  const caches = withOneServer(
-    state.caches.filter((cache) => matches(page, cache.target, cache.resource, cache.state)),
-  );
+  const caches = withOneServer(state.caches.filter((cache) => matchesCache(page, cache)));
   const stale = staleCaches(caches);
   const fresh = caches.filter((cache) => cache.state === "fresh");
   const following = caches.filter((cache) => cache.state === "following");
@@ -178,19 +212,26 @@ function renderCaches(page: Page): Content {
   const content = [
     stale.length > 0 && staleTable(stale, state.process.lagBudgetSeconds ?? 0),
     fresh.length > 0 &&
-      folded(
+      foldedUnlessFiltered(
+        page,
         "fresh-caches",
         `${pluralize(fresh.length, "fresh cache")}, with a lag of at most ${worst}`,
         cacheList(fresh),
       ),
     following.length > 0 &&
-      folded(
+      foldedUnlessFiltered(
+        page,
         "following-caches",
         `${pluralize(following.length, "following cache")}, with no known lag`,
         followingList(following),
       ),
     others.length > 0 &&
-      folded("other-caches", `${pluralize(others.length, "cache")} with an unknown lag`, cacheList(others)),
+      foldedUnlessFiltered(
+        page,
+        "other-caches",
+        `${pluralize(others.length, "cache")} with an unknown lag`,
+        cacheList(others),
+      ),
   ];
   const note = "How long each cache has been missing a change";
   return section(

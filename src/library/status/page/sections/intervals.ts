@@ -1,9 +1,9 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
 import type { IntervalView } from "../../reports.ts";
-import { type Content, folded, html, type Html } from "../html.ts";
+import { type Content, html, type Html } from "../html.ts";
 import type { Section } from "../layout.ts";
 import type { ManagerState } from "../state.ts";
-import { matches, type Page, section } from "../view.ts";
+import { foldedUnlessFiltered, matches, type Page, section } from "../view.ts";
 
 type Row = IntervalView & { readonly controller: string };
 
@@ -22,7 +22,8 @@ function renderIntervals(page: Page<ManagerState>): Content {
     { id: "intervals", title: "Requeues by interval", note, empty: "No controller is running." },
     all.length > 0 && [
       used.length > 0 && table(used),
-      unused.length > 0 && folded("unused-intervals", pluralize(unused.length, "unused interval"), table(unused)),
+      unused.length > 0 &&
+        foldedUnlessFiltered(page, "unused-intervals", pluralize(unused.length, "unused interval"), table(unused)),
     ],
   );
 }

@@ -1,9 +1,9 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
-import { badge, type Content, folded, html, type Html } from "../html.ts";
-import { type Summary, runbook, type Section } from "../layout.ts";
+import { badge, type Content, html, type Html } from "../html.ts";
+import { type Problem, runbook, type Section } from "../layout.ts";
 import type { ManagerState, PageCache } from "../state.ts";
-import { matches, type Page, section } from "../view.ts";
-import { sentence, type StaleCache, staleCaches } from "./caches.ts";
+import { foldedUnlessFiltered, type Page, section } from "../view.ts";
+import { matchesCache, sentence, type StaleCache, staleCaches } from "./caches.ts";
 
 /** A controller has a cache per type and namespace. More healthy ones would push the other sections off the screen. */
 const SHOWN_HEALTHY = 8;
@@ -13,14 +13,14 @@ export const ownCachesSection: Section<ManagerState> = {
   place: "wide",
   render: renderCaches,
   lists: (page) => ({ caches: () => renderCaches(page) }),
-  summaries: (state) => staleCaches(state.caches).map((cache) => summaryFor(cache, state)),
+  problems: (state) => staleCaches(state.caches).map((cache) => problemOf(cache, state)),
   counters({ caches }) {
     const stale = staleCaches(caches);
     return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", `of ${caches.length}`]];
   },
 };
 
-function summaryFor(cache: StaleCache, state: ManagerState): Summary {
+function problemOf(cache: StaleCache, state: ManagerState): Problem {
   const { tone, resource, verb, message, lower, reason = "late", remedy } = cache;
   // Any other reason names the cause, which says more than a wait.
   const wait = reason === "late" || reason === "silent" ? longWaitText(resource, lower ?? 0, state) : undefined;
@@ -29,6 +29,9 @@ function summaryFor(cache: StaleCache, state: ManagerState): Summary {
     ? "The controller skips reconciling an object until the cache contains its last write for that object."
     : `Controllers of this process ${reason === "late" ? "see changes late" : "miss changes"}.`;
   return {
+    id: `cache/${resource}`,
+    list: "caches",
+    matches: (page) => matchesCache(page, cache),
     tone,
     headline: `The cache of ${resource} ${verb}${evidence ? `: ${evidence}` : ""}`,
     why: remedy ? `${why} ${sentence(remedy)}` : why,
@@ -55,7 +58,7 @@ function longWaitText(
 }
 
 function renderCaches(page: Page): Content {
-  const caches = page.state.caches.filter((cache) => matches(page, cache.resource, cache.state));
+  const caches = page.state.caches.filter((cache) => matchesCache(page, cache));
   const stale = staleCaches(caches);
   const others = caches.filter((cache) => staleCaches([cache]).length === 0);
   const failing = others.filter(({ own }) => own?.lastError || !own?.synced);
@@ -77,7 +80,8 @@ function renderCaches(page: Page): Content {
     },
     caches.length > 0 && [
       shown.length > 0 && table(shown),
-      isFolded && folded("synced-caches", pluralize(healthy.length, "synced cache"), table(healthyRows)),
+      isFolded &&
+        foldedUnlessFiltered(page, "synced-caches", pluralize(healthy.length, "synced cache"), table(healthyRows)),
     ],
   );
 }

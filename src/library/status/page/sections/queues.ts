@@ -1,9 +1,9 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
 import type { LateRequeuesView } from "../../reports.ts";
-import { badge, type Content, folded, html, type Html, UNKNOWN } from "../html.ts";
+import { badge, type Content, html, type Html, UNKNOWN } from "../html.ts";
 import { runbook, type Section } from "../layout.ts";
 import type { PageQueue } from "../state.ts";
-import { matches, type Page, section } from "../view.ts";
+import { foldedUnlessFiltered, matches, type Page, section } from "../view.ts";
 
 export const queuesSection: Section = {
   place: "wide",
@@ -14,23 +14,30 @@ export const queuesSection: Section = {
     const note = lateRequeues[0] ? `by up to ${spacedDuration(lateRequeues[0].lateSeconds)}` : "in this process";
     return [["requeues", "Late requeues", late, "warning", note]];
   },
-  summaries: ({ lateRequeues }) =>
+  problems: ({ lateRequeues }) =>
     lateRequeues.map((late) => ({
+      id: `requeues/${late.controller}`,
+      list: "requeues",
+      matches: (page) => matches(page, ...lateTexts(late)),
       tone: "warning",
-      headline: `Requeues of controller ${late.controller} are late`,
+      headline: lateHeadline(late),
       why: lateText(late),
       next: runbook("StalewatchQueueNotDraining"),
     })),
 };
 
 function renderQueues(page: Page): Content {
-  const { queues: own, otherQueues = [] } = page.state;
-  const queues = [...own, ...otherQueues].filter(({ controller, target }) => matches(page, controller, target));
+  const { queues: own, otherQueues = [], lateRequeues } = page.state;
+  const queues = [...own, ...otherQueues].filter(({ controller, target }) => {
+    const late = lateRequeues.filter((one) => target === null && one.controller === controller);
+    return matches(page, controller, target ?? "this process", ...late.flatMap(lateTexts));
+  });
   const idle = queues.filter(({ depth, longestSeconds }) => depth === 0 && longestSeconds < 1);
   const busy = queues.filter((queue) => !idle.includes(queue)).toSorted((a, b) => b.depth - a.depth);
   const content = [
     busy.length > 0 && queueTable(page, busy),
-    idle.length > 0 && folded("idle-queues", pluralize(idle.length, "empty queue"), queueTable(page, idle)),
+    idle.length > 0 &&
+      foldedUnlessFiltered(page, "idle-queues", pluralize(idle.length, "empty queue"), queueTable(page, idle)),
   ];
   const note = "Whether controllers keep up with their work";
   return section(
@@ -38,6 +45,14 @@ function renderQueues(page: Page): Content {
     { id: "requeues", title: "Queues and requeues", note, empty: "No controller is running." },
     queues.length > 0 && content,
   );
+}
+
+function lateHeadline({ controller }: LateRequeuesView): string {
+  return `Requeues of controller ${controller} are late`;
+}
+
+function lateTexts(late: LateRequeuesView): readonly string[] {
+  return [lateHeadline(late), lateText(late)];
 }
 
 function lateText({ interval, key, lateSeconds }: LateRequeuesView): string {

@@ -1,8 +1,8 @@
 import { formatDuration } from "../../../base/index.ts";
 import { type Recommendation, shownPeriods } from "../../../tuning/index.ts";
-import { command, type Content, html, type Html } from "../html.ts";
+import { type Content, html, type Html } from "../html.ts";
 import type { Section } from "../layout.ts";
-import { matches, type Page, section } from "../view.ts";
+import { command, isFiltered, matches, type Page, section } from "../view.ts";
 
 /** Shows the advice for the selected controllers of this process. */
 export function syncPeriodSection(isShown: (advice: Recommendation) => boolean): Section {
@@ -10,13 +10,15 @@ export function syncPeriodSection(isShown: (advice: Recommendation) => boolean):
 }
 
 function renderAdvice(page: Page, syncPeriods: readonly Recommendation[]): Content {
-  const shown = syncPeriods.filter(({ controller }) => matches(page, controller));
+  const shown = syncPeriods.filter(({ controller, reasons, missing, apply }) =>
+    matches(page, controller, apply, ...reasons, ...missing),
+  );
   const other = html`<p class="soft">To advise on other controllers, Stalewatch needs their history in Prometheus.</p>
-    <div class="after">${command("stalewatch tune CONTROLLER --prometheus URL")}</div>`;
+    <div class="after">${command(page, "stalewatch tune CONTROLLER --prometheus URL")}</div>`;
   return section(
     page,
     { id: "sync-period", title: "Sync period", note: "", empty: "" },
-    shown.length > 0 ? shown.map(advice) : !page.view.q && other,
+    shown.length > 0 ? shown.map((report) => advice(page, report)) : !isFiltered(page.view) && other,
   );
 }
 
@@ -24,7 +26,7 @@ function periodText(seconds: number | null): string {
   return seconds === null ? "unknown" : seconds === 0 ? "off" : formatDuration(seconds * 1_000);
 }
 
-function advice(report: Recommendation): Html {
+function advice(page: Page, report: Recommendation): Html {
   const today = periodText(report.syncPeriodSeconds);
   const headline = {
     change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(report.recommendedSeconds)}</b>`,
@@ -41,7 +43,7 @@ function advice(report: Recommendation): Html {
   }[report.decision];
   const lines = report.reasons.length > 0 ? report.reasons : report.missing.map((text) => `Missing: ${text}`);
   return html`<div class="advice"><h3>${report.controller}</h3><p class="pair">${headline}</p>${periodScale(report)}
-    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(report.apply, "line")}</div>`;
+    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(page, report.apply, "line")}</div>`;
 }
 
 function periodScale(report: Recommendation): Content {

@@ -1,0 +1,56 @@
+// Finds the controllers that a view is looking for, also by an object that the page has no room to list.
+import { firstAndWanted, isInNamespace, matches, type Page, type View } from "../../library/status/page/index.ts";
+import type { ControllersState, PageController } from "../page-state.ts";
+import { controllerHeadline } from "./headline.ts";
+import { isStopped, ruledOutLines } from "./stopped.ts";
+
+/** The length of each list of objects. */
+const MAX_OBJECTS = 10;
+
+type ListedObject = PageController["waitingObjects" | "loops"][number];
+
+export function matchesController(page: Pick<Page, "view">, controller: PageController): boolean {
+  const objects = [...controller.waitingObjects, ...controller.loops];
+  // Objects tie a controller to their namespaces, unless its whole process has stopped.
+  const isEverywhere = objects.length === 0 || isStopped(controller);
+  return (isEverywhere && matches(page, textOf(controller))) || objects.some(objectMatcher(page, controller));
+}
+
+export function objectLabel({ kind, namespace, name }: ListedObject): string {
+  return `${kind} ${namespace && `${namespace}/`}${name}`;
+}
+
+/** Limits each controller's objects. Returns the same object if everything fits. */
+export function cutControllers(all: ControllersState["controllers"], view: View): ControllersState["controllers"] {
+  if (all.listed.every(({ waitingObjects, loops }) => Math.max(waitingObjects.length, loops.length) <= MAX_OBJECTS))
+    return all;
+  const listed = all.listed.map((controller) => {
+    const isWanted = objectMatcher({ view }, controller);
+    return {
+      ...controller,
+      waitingObjects: firstAndWanted(controller.waitingObjects, MAX_OBJECTS, isWanted),
+      loops: firstAndWanted(controller.loops, MAX_OBJECTS, isWanted),
+    };
+  });
+  return { ...all, listed };
+}
+
+function objectMatcher(page: Pick<Page, "view">, controller: PageController): (object: ListedObject) => boolean {
+  const text = textOf(controller);
+  return (object) =>
+    isInNamespace(page, object.namespace) &&
+    matches(page, text, objectLabel(object), "managers" in object ? object.managers.join(" ") : object.detail);
+}
+
+function textOf(controller: PageController): string {
+  const { name, program, status, why, resources, finding, evidence, log } = controller;
+  return [
+    [name, program, status, why, ...resources, ...evidence],
+    finding ? [controllerHeadline(controller), finding.check, finding.silencedUntil && "silenced"] : [],
+    finding?.next.map(({ command }) => command) ?? [],
+    ruledOutLines(finding),
+    log?.excerpt ?? [],
+  ]
+    .flat()
+    .join(" ");
+}

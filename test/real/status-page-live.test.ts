@@ -1,0 +1,298 @@
+// Whether the status page tells the truth while the cluster changes and while someone uses it. The browser is real, and
+// the cluster is embedded, so that minutes pass at once.
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { FakeTarget } from "../sidecar/fake-target.ts";
+import { describeReal } from "./harness/index.ts";
+import { announcementAfter, defectsOf, newTab, shows, startBrowser, visit } from "./status-page/browser.ts";
+import { MINUTE, Stage } from "./status-page/stage.ts";
+
+let browser: Browser;
+
+/** Ending the sidecar ends the page's stream. */
+async function open(stage: Stage, address = ""): Promise<Page> {
+  await stage.pass(10_000);
+  return visit(await newTab(browser, {}, /net::ERR_/), stage.url + address);
+}
+
+function rowsOf(page: Page): Promise<string[]> {
+  return page.locator(".row a.open").allInnerTexts();
+}
+
+async function filter(page: Page, text: string): Promise<string[]> {
+  await page.fill("#q", text);
+  await shows(page, "#problems-section .head", / of \d+ problem/);
+  return rowsOf(page);
+}
+
+/** Names that don't look like runs of one workload. */
+function names(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `export-shard-${index}`);
+}
+
+describeReal("the status page", ["chromium"], () => {
+  beforeAll(async () => {
+    browser = await startBrowser();
+  });
+  afterAll(() => browser?.close());
+
+  test("follows the cluster after a click on Copy, and says when an open finding has resolved", async () => {
+    const stage = await Stage.start();
+    for (const name of ["a", "b", "c"]) stage.stuck(`shop/${name}`);
+    const page = await open(stage);
+    await announcementAfter(page, () => page.click(".row .copy"));
+    await page.mouse.move(0, 0);
+    stage.remove("shop/c");
+    for (const name of ["d", "e"]) stage.stuck(`shop/${name}`);
+    await stage.until(page, "#count-problems b", "4");
+    expect([await page.title(), await rowsOf(page)]).toEqual(["4 problems - Stalewatch", ["b", "d", "e"]]);
+
+    await page.getByRole("link", { name: "d", exact: true }).click();
+    await shows(page, ".detail h1", "Job d is stuck");
+    stage.remove("shop/d");
+    await stage.until(page, "#banner", "has probably resolved");
+    expect([await page.title(), await page.locator(".detail").count()]).toEqual(["3 problems - Stalewatch", 0]);
+  });
+
+  test("holds rows under the pointer, but not the counters, and not for long", async () => {
+    const stage = await Stage.start();
+    for (const name of ["a", "b", "c"]) stage.stuck(`shop/${name}`);
+    await stage.pass(10_000);
+    const page = await newTab(browser, {}, /net::ERR_/);
+    await page.clock.install();
+    await visit(page, stage.url);
+    await page.clock.pauseAt(Date.now() + 30_000);
+    await page.hover(".row");
+    stage.stuck("shop/d");
+    await stage.until(page, "#count-problems b", "4");
+    expect([await page.title(), await rowsOf(page)]).toEqual(["4 problems - Stalewatch", ["b", "c"]]);
+    const isClipped = await page.locator("#new").evaluate((button) => button.scrollWidth > button.clientWidth);
+    expect([await page.innerText("#new"), isClipped]).toEqual(["1 new finding", false]);
+    await page.clock.runFor(6_000);
+    expect([await rowsOf(page), await page.isVisible("#new")]).toEqual([["b", "c", "d"], false]);
+  });
+
+  test("selects exactly one namespace, and narrows the list with each word", async () => {
+    const stage = await Stage.start();
+    stage.stuck("ci/build");
+    stage.stuck("test/smoke");
+    stage.stuck("shop/export", { image: "registry.example/orders:latest" });
+    stage.stuck("shop/mail");
+    stage.stuck("billing/invoices", { image: "registry.example/shop/invoicing:1" });
+    const page = await open(stage);
+    expect(await filter(page, "shop export")).toEqual(["export"]);
+    await page.fill("#q", "");
+    for (const [namespace, rows] of Object.entries({ ci: ["build"], test: ["smoke"], shop: ["export", "mail"] })) {
+      await page.selectOption("#namespace", namespace);
+      expect(await rowsOf(page)).toEqual(rows);
+    }
+    await page.reload();
+    await shows(page, "#problems-section .head", "2 of 5 problems");
+    expect(await page.inputValue("#namespace")).toBe("shop");
+    expect(await defectsOf(page)).toEqual([]);
+    await page.setViewportSize({ width: 360, height: 640 });
+    expect([await page.isVisible("#live"), await page.isVisible("#namespace")]).toEqual([true, true]);
+  });
+
+  test("searches the members and CronJobs that don't fit on the page", async () => {
+    const stage = await Stage.start();
+    const image = "registry.example/base:1";
+    for (const name of names(55)) stage.stuck(`ci/${name}`, { image });
+    for (const name of names(105)) stage.cronJob(`billing/${name}`);
+    stage.cronJob("test/weekly");
+    await stage.pass(MINUTE);
+    stage.stuck("test/last", { image });
+    const page = await open(stage);
+    expect(await filter(page, "test/last")).toEqual([expect.stringContaining("56 Jobs")]);
+    await page.fill("#q", "weekly");
+    await shows(page, "#cronjobs-section", "weekly");
+    await page.fill("#q", "");
+    await page.selectOption("#namespace", "test");
+    await shows(page, ".row", "56 Jobs");
+
+    await visit(page, `${stage.url}?finding=test/Job/last/image-pull`);
+    expect([await page.innerText("#banner"), await page.innerText(".members")]).toEqual([
+      "",
+      expect.stringContaining("last Job in test"),
+    ]);
+  });
+
+  test("names both problems of a workload, and each list and link finds its own", async () => {
+    const stage = await Stage.start(() => ({ keepLogs: true }));
+    stage.failed("shop/other");
+    await stage.pass(MINUTE);
+    const metadata = stage.cronJob("shop/backup");
+    for (const run of ["backup-1", "backup-2"]) {
+      stage.failed(`shop/${run}`, { metadata, log: "ERROR: the bucket is gone\n" });
+      await stage.pass(MINUTE);
+    }
+    stage.stuck("shop/backup-3", { metadata });
+    const page = await open(stage);
+    expect(await rowsOf(page)).toEqual(["backup"]);
+    expect(await page.innerText(".row")).toMatch(/the bucket is gone.*Also: Job backup-3 is stuck/s);
+    for (const [list, check] of Object.entries({ failed: "job-failed", stuck: "image-pull" })) {
+      await page.click(`#count-${list}`);
+      expect(await page.locator(".row:has-text('backup') .check").innerText()).toBe(check);
+    }
+    for (const [check, text] of Object.entries({
+      "job-failed": "the bucket is gone",
+      "image-pull": "cannot be pulled",
+    })) {
+      await visit(page, `${stage.url}?finding=shop/CronJob/backup/${check}`);
+      expect(await page.innerText(".facts")).toContain(check);
+      expect([await page.innerText("#banner"), await page.innerText(".detail")]).toEqual([
+        "",
+        expect.stringContaining(text),
+      ]);
+    }
+  });
+
+  test("goes back from a filter to the previous list at its position, or to the open finding", async () => {
+    const stage = await Stage.start();
+    for (const name of names(24)) stage.stuck(`shop/${name}`);
+    const page = await open(stage);
+    await page.evaluate(() => scrollTo(0, 500));
+    await page.keyboard.type("/shard-17");
+    expect(await rowsOf(page)).toEqual(["export-shard-17"]);
+    await page.goBack();
+    await page.waitForFunction(() => scrollY === 500);
+    expect([(await rowsOf(page)).length, await page.inputValue("#q")]).toEqual([23, ""]);
+
+    await page.getByRole("link", { name: "export-shard-20" }).click();
+    await page.keyboard.type("/nothing");
+    await page.goBack();
+    await shows(page, ".detail h1", "export-shard-20");
+  });
+
+  test("has one total for Jobs, controllers and caches, also while filtering", async () => {
+    const stage = await Stage.start((cluster) => {
+      const target = new FakeTarget(cluster.clock);
+      target.store({ group: "batch", resource: "jobs", value: cluster.currentVersion() });
+      return { targets: [target.as("invoicer", "all")] };
+    });
+    await stage.pass(20_000);
+    stage.stuck("shop/export");
+    stage.failed("shop/import");
+    const metadata = { name: "cart", namespace: "shop" };
+    stage.cluster.objects.create(resources.deployments, { metadata, spec: { replicas: 1 } });
+    for (const patch of [{ status: { observedGeneration: 1 } }, { spec: { replicas: 2 } }]) {
+      await stage.pass();
+      stage.cluster.objects.patch(resources.deployments, metadata, patch);
+    }
+    await stage.pass(10 * MINUTE);
+    const page = await open(stage);
+    expect([await page.title(), await page.innerText("#count-problems b"), (await rowsOf(page)).length]).toEqual([
+      "4 problems - Stalewatch",
+      "4",
+      3,
+    ]);
+    expect(await defectsOf(page)).toEqual([]);
+    expect(await filter(page, "invoicer")).toEqual(["The cache of jobs.batch in invoicer has stalled"]);
+    expect(await page.innerText("#problems-section .head")).toContain("1 of 4 problems");
+  });
+
+  test("opens the remaining Job from the link to a cause that is no longer shared", async () => {
+    const stage = await Stage.start();
+    for (const key of ["shop/export", "billing/invoices"]) stage.stuck(key, { image: "registry.example/base:1" });
+    const page = await open(stage);
+    await page.click(".answer a.open");
+    expect(page.url()).toContain("finding=cause/");
+    stage.remove("shop/export");
+    await stage.pass(10_000);
+    await page.reload();
+    await stage.until(page, ".detail h1", "Job invoices is stuck");
+    expect(await page.innerText("#banner")).toBe("");
+  });
+
+  test("has the same verdict as the CLI, and leads with the same problem", async () => {
+    const stage = await Stage.start();
+    const page = await open(stage);
+    const cli = async (): Promise<readonly [number, string[]]> => {
+      const terminal = memoryTerminal();
+      const code = await main(["jobs", "--sidecar", stage.url, "--exit-code"], { terminal });
+      return [code, [...new Set(terminal.stdout().match(/import-48210|older|newer/g))]];
+    };
+    expect([await cli(), await page.getAttribute("#app", "data-verdict")]).toEqual([[0, []], "fine"]);
+    for (const name of ["older", "newer"]) {
+      stage.stuck(`shop/${name}`);
+      await stage.pass(MINUTE);
+    }
+    stage.failed("shop/import-48210");
+    await stage.pass(MINUTE);
+    stage.succeeded("shop/import-48377");
+    await stage.until(page, ".answer", /import-48210.*a later run succeeded/s);
+    expect([await cli(), await rowsOf(page)]).toEqual([
+      [10, ["import-48210", "older", "newer"]],
+      ["older", "newer"],
+    ]);
+    for (const name of ["older", "newer"]) stage.remove(`shop/${name}`);
+    await stage.until(page, "#count-problems b", "1");
+    expect([await cli(), await page.getAttribute("#app", "data-verdict")]).toEqual([[10, ["import-48210"]], "problem"]);
+  });
+
+  test("gives no all-clear between two stale caches", async () => {
+    const stage = await Stage.start();
+    const page = await open(stage);
+    stage.cluster.faults.halfOpen();
+    stage.stuck("shop/export");
+    const verdicts: string[] = [];
+    while (verdicts.at(-1) !== "problem" && verdicts.length < 200) {
+      await stage.pass();
+      // Rendering on the server gives the verdict of exactly this moment.
+      verdicts.push(/data-verdict="(\w+)"/.exec((await stage.sidecar.get("status", "/")).body)?.[1] ?? "");
+      if (verdicts.indexOf("unknown") !== verdicts.length - 1) continue;
+      await page.reload();
+      await shows(page, ".answer .state-line", "Unknown");
+      await shows(page, "#banner", "not up to date");
+    }
+    expect(verdicts.filter((verdict, index) => verdict !== verdicts[index - 1])).toEqual([
+      "fine",
+      "unknown",
+      "problem",
+    ]);
+    stage.remove("shop/export");
+    await stage.until(page, ".answer .state-line", "All clear");
+  });
+
+  test("finds a log line and a silenced Job", async () => {
+    const stage = await Stage.start(() => ({ keepLogs: true }));
+    stage.failed("shop/import", { log: "ERROR: unknown currency XAU\n" });
+    stage.stuck("shop/legacy", { metadata: { annotations: { "stalewatch.dev/silence": "image-pull=2999-12-31" } } });
+    const page = await open(stage);
+    expect(await filter(page, "currency xau")).toEqual(["import"]);
+    expect(await filter(page, "legacy")).toEqual(["legacy"]);
+    expect(await page.isVisible(".row:has-text('silenced')")).toBe(true);
+  });
+
+  test("shows the new scope after the sidecar restarts", async () => {
+    const stage = await Stage.start();
+    const page = await open(stage);
+    expect(await page.innerText("#namespace option:checked")).toBe("All namespaces");
+    const statusBindAddress = new URL(stage.url).host;
+    await stage.sidecar.stop();
+    await stage.startSidecar({ namespaces: ["shop"], statusBindAddress });
+    await stage.until(page, "#namespace option:checked", "shop");
+  });
+
+  test("says that it isn't live if no event ever arrives, and still follows links", async () => {
+    const stage = await Stage.start();
+    for (const name of ["export", "mail"]) stage.stuck(`shop/${name}`);
+    await stage.pass(10_000);
+    const page = await newTab(browser, {}, /net::ERR_/);
+    await page.clock.install();
+    await page.route(/api\/v1\/events/, () => {});
+    await page.goto(`${stage.url}#finding=shop/Job/mail/image-pull`);
+    await page.clock.runFor(8_000);
+    await shows(page, ".detail h1", "Job mail is stuck");
+    await shows(page, "#banner", "This page is not live");
+    expect(await page.innerText("#live")).toContain("Not live");
+    await page.getByRole("link", { name: "Back" }).click();
+    await shows(page, ".answer h1", "Job export is stuck");
+    await page.unrouteAll();
+    await page.clock.runFor(6_000);
+    await expect.poll(() => page.innerText("#banner"), { timeout: 60_000 }).toBe("");
+  });
+});
