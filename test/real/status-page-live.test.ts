@@ -275,6 +275,9 @@ describeReal("the status page", ["chromium"], () => {
     await stage.sidecar.stop();
     await stage.startSidecar({ namespaces: ["shop"], statusBindAddress });
     await stage.until(page, "#namespace option:checked", "shop");
+    stage.stuck("shop/export");
+    await stage.until(page, "#count-problems b", "1");
+    expect(await page.locator("#namespace").evaluate((list: HTMLSelectElement) => list.selectedIndex)).toBe(0);
   });
 
   test("says that it isn't live if no event ever arrives, and still follows links", async () => {

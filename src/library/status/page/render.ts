@@ -139,9 +139,10 @@ export function renderTitle(layout: Layout, { state, isOld }: Page): string {
 export function renderScope({ findings }: Layout, { state, view }: Page): Html {
   const { scope } = state.process;
   if (!findings) return html`<span class="scope" id="scope">${scope}</span>`;
-  const names = [...new Set([...findings.namespaces(state), view.namespace])].filter(Boolean).toSorted();
+  // The first option, which stands for all, needs `selected` too, or a redraw would leave the control blank.
+  const names = [...new Set(["", ...findings.namespaces(state), view.namespace])].toSorted();
   const options = names.map(
-    (name) => html`<option${name === view.namespace && html` selected`} value="${name}">${name}</option>`,
+    (name) => html`<option${name === view.namespace && html` selected`} value="${name}">${name || scope}</option>`,
   );
-  return html`<span class="scope" id="scope"><select id="namespace" class="needs-js" aria-label="Namespace"><option value="">${scope}</option>${options}</select><span class="without-js">${view.namespace || scope}</span></span>`;
+  return html`<span class="scope" id="scope"><select id="namespace" class="needs-js" aria-label="Namespace">${options}</select><span class="without-js">${view.namespace || scope}</span></span>`;
 }
