@@ -4,7 +4,6 @@ import { type Benchmark, compare, type Comparison, limit, NO_GOAL, type OtherVer
 import type { BuiltSidecar } from "./load/built-sidecar.ts";
 import { BusyCluster } from "./load/busy-cluster.ts";
 import { PEER } from "./load/kube-state-metrics.ts";
-import { timesOfPage } from "./load/page.ts";
 import { type MeasuredRun, mediansOfPunctual, punctualRun } from "./load/repeated-runs.ts";
 import { checkHealthyRuns, type ClusterSize, LARGE } from "./load/runs.ts";
 import { type Usage, usageSideBySide } from "./load/side-by-side.ts";
@@ -78,7 +77,6 @@ async function measure(
   const slowestFindingMs = await slowestFinding(cluster, sidecar);
   await stopChanges(cluster, sidecar);
   const { heapBytes } = await sidecar.used();
-  const page = await timesOfPage(new Uint8Array(await (await fetch(sidecar.page)).arrayBuffer()));
   const of = (field: keyof Usage): number[] => usages.map((usage) => usage[field]);
   const figures = [
     ...versusPeers(`CPU per event at ${eventsPerSecond} events/s`, "us", 0.75, of("cpuPerEventUs")),
@@ -101,14 +99,6 @@ async function measure(
     limit(`longest event loop block at ${eventsPerSecond} events/s`, "ms", blockUnderLoadMs, 50),
     limit("longest event loop block while /api/v1/jobs is asked", "ms", blockWhileAskedMs, 50),
     limit(`event to finding, slowest of ${NEWLY_STUCK}`, "ms", slowestFindingMs, 1_000),
-    compare({
-      name: "rendering its series",
-      unit: "ms",
-      ours: page.ours,
-      peer: "prom-client registry",
-      peerValue: page.peer,
-      goal: 1 / 5,
-    }),
   ];
   return { figures, problem };
 }

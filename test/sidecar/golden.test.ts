@@ -34,7 +34,10 @@ describe("golden scrape", () => {
     const page = (await filledMeter().scrape(accept)).body.toString();
     for (const { name } of catalog)
       expect(page).toContain(`# TYPE ${format === "text" ? name : name.replace(/_total$/, "")} `);
-    await expect(page).toMatchFileSnapshot(`golden/scrape.${format}.txt`);
+    // prom-client dates exemplars by the system clock.
+    await expect(page.replaceAll(/(?<= # \{.*\} \S+ )[\d.]+$/gm, "1767323045")).toMatchFileSnapshot(
+      `golden/scrape.${format}.txt`,
+    );
   });
 
   it.skipIf(promtoolMissing)("is clean to promtool, process families included", async () => {

@@ -84,7 +84,7 @@ export class ApplicationMeter extends RegistryMeter {
   /** Returns the metrics of this meter, without those of the application. */
   async scrape(): Promise<Scrape> {
     const families = await this.collect("text");
-    return { contentType: contentTypes.text, body: Buffer.concat([...families.values()].flat()) };
+    return { contentType: contentTypes.text, body: Buffer.from([...families.values()].join("")) };
   }
 
   override counter<L extends string>(definition: MetricDefinition<L>): Family<L, Counter> {

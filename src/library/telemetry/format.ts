@@ -1,5 +1,4 @@
 import { type Metric, type MetricValueWithName, Registry } from "prom-client";
-import type { Exemplar } from "./series.ts";
 
 /** The Prometheus text format, or OpenMetrics 1.0, which also supports exemplars. */
 export type Format = "text" | "openmetrics";
@@ -37,7 +36,7 @@ export function negotiateFormat(accept: string | undefined): Format {
   return openmetrics > 0 && openmetrics >= text ? "openmetrics" : "text";
 }
 
-export type SampleValue = MetricValueWithName<string> & { readonly exemplar?: Exemplar | null | undefined };
+type SampleValue = MetricValueWithName<string>;
 
 /** A family as prom-client returns it from `getMetricsAsJSON`. */
 export interface FamilyValues {

@@ -91,7 +91,7 @@ export class PrometheusMeter extends RegistryMeter {
     const attached = format === "openmetrics" && this.#attached.format === "text" ? this.#convert(rendered) : rendered;
     if (attached === undefined) return this.scrape(accept);
     const end = format === "openmetrics" ? "# EOF\n" : "";
-    const body = Buffer.concat([...[...own.values()].flat(), Buffer.from(texts.join("") + attached + end)]);
+    const body = Buffer.concat([...own.values(), ...texts, attached, end].map((text) => Buffer.from(text)));
     return { contentType: contentTypes[format], body };
   }
 

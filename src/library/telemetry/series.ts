@@ -1,25 +1,16 @@
-import type { Clock, Counter, Gauge, Histogram, SpanContext } from "../base/index.ts";
+import type { Counter, Gauge, Histogram, SpanContext } from "../base/index.ts";
 
 export type LabelSet = Readonly<Record<string, string>>;
 
-/** Links a value to its trace. The names are those of prom-client. */
-export interface Exemplar {
-  readonly labelSet: LabelSet;
-  readonly value: number;
-  /** Seconds since the Unix epoch. */
-  readonly timestamp: number;
-}
-
-/** Holds one exported series, in prom-client or in a table. */
+/** Holds one exported series, in prom-client. */
 export interface Slot {
   /** Takes an increase of a counter, the value of a gauge or an observation of a histogram. */
-  record(value: number, exemplar: Exemplar | undefined): void;
+  record(value: number, exemplarLabels: LabelSet | undefined): void;
   remove(): void;
 }
 
 /** Shared by all series of a family. */
 export interface SeriesContext {
-  readonly clock: Clock;
   /** Called with the problem if a caller records an invalid value or label. */
   readonly report: (problem: string) => void;
 }
@@ -63,12 +54,12 @@ export class Series implements Counter, Gauge, Histogram {
   }
 
   #record(value: number, span?: SpanContext): void {
-    this.#slot?.record(value, span && exemplarOf(span, value, this.#context.clock));
+    this.#slot?.record(value, span && exemplarLabelsOf(span));
   }
 }
 
 /** Undefined if the trace is not sampled, because it is not stored anywhere. */
-function exemplarOf(span: SpanContext, value: number, clock: Clock): Exemplar | undefined {
+function exemplarLabelsOf(span: SpanContext): LabelSet | undefined {
   if ((span.traceFlags & 1) === 0) return undefined;
-  return { labelSet: { trace_id: span.traceId, span_id: span.spanId }, value, timestamp: clock.now() / 1_000 };
+  return { trace_id: span.traceId, span_id: span.spanId };
 }

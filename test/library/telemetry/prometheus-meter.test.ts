@@ -112,26 +112,10 @@ describe("PrometheusMeter formats", () => {
     meter.counter(reconciles).labels({ controller: "jobs", result: "unchanged" }).inc(2, sampled);
     const open = await page(meter, OPENMETRICS);
     const exemplar = ` # {trace_id="${sampled.traceId}",span_id="${sampled.spanId}"}`;
-    expect(open).toContain(`test_seconds_bucket{controller="sampled",le="1"} 1${exemplar} 0.5 1767323045\n`);
-    expect(open).toContain(`test_reconciles_total{controller="jobs",result="unchanged"} 2${exemplar} 2 1767323045\n`);
+    expect(open).toContain(`test_seconds_bucket{controller="sampled",le="1"} 1${exemplar} 0.5 `);
+    expect(open).toContain(`test_reconciles_total{controller="jobs",result="unchanged"} 2${exemplar} 2 `);
     expect(open).toContain('test_seconds_bucket{controller="unsampled",le="1"} 1\n');
     expect(await page(meter)).not.toContain("trace_id");
-  });
-
-  it.each<MetricDefinition<"name">>([
-    { ...stuck, name: "test_runs_total", type: "counter" },
-    { name: "test_runs_total", type: "counter", help: "Total.", labels: stuck.labels, stability: "ALPHA" },
-  ])("keeps the last increase as the exemplar of a counter (perObject: $perObject)", async (definition) => {
-    const { meter } = meterWith();
-    const counter = meter.counter(definition).labels({ name: "a" });
-    counter.inc(4);
-    await page(meter, OPENMETRICS);
-    counter.inc(2, sampled);
-    counter.inc();
-    expect(samples(await page(meter, OPENMETRICS), "test_runs")).toEqual([
-      `test_runs_total{name="a"} 7 # {trace_id="${sampled.traceId}",span_id="${sampled.spanId}"} 2 1767323045`,
-    ]);
-    expect(samples(await page(meter), "test_runs")).toEqual(['test_runs_total{name="a"} 7']);
   });
 
   it("formats bucket bounds as Go clients do", async () => {
