@@ -15,7 +15,7 @@ import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { libraryMetricsForGo } from "./generate/go-metrics.ts";
 import { recommendedPeriodsForGo } from "./generate/go-periods.ts";
 import { goVersionFile } from "./generate/go-version.ts";
-import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
+import { metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
 import { MIXIN_HEADER, ruleFiles } from "./generate/rule-files.ts";
 import { traceSearches, withTraceSearch } from "./generate/runbook-traces.ts";
@@ -36,7 +36,6 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/all-alerts.md": allAlertsDoc,
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
-  "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
   "go/stalewatch/testdata/library-metrics.json": libraryMetricsForGo,
   "go/stalewatch/testdata/recommended-periods.json": recommendedPeriodsForGo,
   "go/stalewatch/remedies.go": goRemediesFile,

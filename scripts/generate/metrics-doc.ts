@@ -97,12 +97,6 @@ function section(heading: string, metrics: readonly MetricDefinition[]): string 
   return `## ${heading}\n\n| metric | type | labels | description |\n|---|---|---|---|\n${metrics.map(row).join("\n")}\n`;
 }
 
-/** Replaces the table of names in docs/metrics.md. Programs read the names of the metrics from that file of the package. */
-export function metricNamesDoc(page: string): string {
-  const rows = allMetrics().map(({ name, type }) => `| \`${name}\` | ${type} |`);
-  return withBlock(page, "names", `| metric | type |\n|---|---|\n${rows.join("\n")}`);
-}
-
 function questionOf({ name }: MetricDefinition): Question {
   const [question, ...others] = QUESTIONS.filter(({ pattern }) => pattern.test(name));
   if (!question || others.length > 0)

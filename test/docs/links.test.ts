@@ -50,10 +50,8 @@ describe("paths", () => {
 
 it("the table of contents leads to each guide and each page of the reference", () => {
   const contents = read("docs/README.md") + read("docs/reference/README.md").replaceAll("](", "](reference/");
-  // These pages only forward links from earlier releases.
-  const moved = ["bundle.md", "checks.md", "race-ci.md", "race-tests.md"];
   const pages = globSync("{,reference/}*.md", { cwd: join(root, "docs") });
-  expect(pages.filter((page) => !contents.includes(`](${page})`)).toSorted()).toEqual(["README.md", ...moved]);
+  expect(pages.filter((page) => !contents.includes(`](${page})`)).toSorted()).toEqual(["README.md"]);
 });
 
 describe("relative links", () => {

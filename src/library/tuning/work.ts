@@ -26,7 +26,7 @@ interface MeasuredInterval {
   readonly firedShare: number;
 }
 
-/** The part of the changes that events of one resource type have triggered. Libraries up to 0.7.0 don't export this. */
+/** The part of the changes that events of one resource type have triggered. */
 export interface ChangeWork {
   readonly origin: ChangeOrigin;
   readonly type: string;
