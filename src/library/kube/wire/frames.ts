@@ -136,7 +136,7 @@ export class LineFrames implements Frames {
 }
 
 /** Collects a frame that spans several chunks. Copies its bytes, because the next chunk may overwrite them. */
-class PartialFrame {
+export class PartialFrame {
   #parts: Buffer[] = [];
   size = 0;
 
@@ -149,7 +149,7 @@ class PartialFrame {
   }
 
   bytes(): Buffer {
-    if (this.#parts.length > 1) this.#parts = [Buffer.concat(this.#parts, this.size)];
+    if (this.#parts.length !== 1) this.#parts = [Buffer.concat(this.#parts, this.size)];
     return this.#parts[0] as Buffer;
   }
 
@@ -170,6 +170,6 @@ function checkSize(size: number): void {
   throw new StreamError("FrameTooLarge", `event has ${size} bytes or more, but the limit is ${FRAME_LIMIT}`);
 }
 
-function bufferOf(chunk: Uint8Array): Buffer {
+export function bufferOf(chunk: Uint8Array): Buffer {
   return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
 }

@@ -1,53 +1,33 @@
 // Unwraps JSON lists and watch events, without blocking the event loop or giving up on partly bad input.
 //
-// Normally that's one JSON.parse. But a 30 MB page would block timers for too long, so we scan it for the boundaries of
-// its items, and parse them one by one. The same scanner recovers the metadata of an object that's too large or
-// malformed, so that we can still say which one it is.
+// Each item of a list, and each event, is one JSON.parse. If an object is too large or malformed, a scanner recovers its
+// metadata, so that we can still say which one it is.
 import { isRecord } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
+import { BACKSLASH, CLOSE_LIST, CLOSE_OBJECT, COMMA, JsonItems, OPEN_LIST, OPEN_OBJECT, QUOTE } from "./json-items.ts";
 import type { PageDecoder } from "./page-decoder.ts";
 
-/**
- * Larger pages are parsed item by item. JSON.parse is fastest, but blocks the event loop for about 20 ms at this size.
- */
-const MAX_PARSED_PAGE = 4 * 2 ** 20;
-
-/** Decodes a page of a list. Throws `DecodeError`. */
-export async function readJsonPage<T extends KubeObject>(page: PageDecoder<T>, bytes: Buffer): Promise<void> {
-  const list: Span = { bytes, start: 0, end: bytes.length };
-  if (bytes.length <= MAX_PARSED_PAGE) await readParsedPage(page, parse(list));
-  else await readLargePage(page, list);
-}
-
-async function readParsedPage<T extends KubeObject>(page: PageDecoder<T>, list: unknown): Promise<void> {
-  if (!isRecord(list)) throw new DecodeError("not a list");
-  setMetadata(page, list["metadata"]);
-  const items: unknown[] = Array.isArray(list["items"]) ? list["items"] : [];
-  for (const json of items) {
-    if (page.slices.isOver) await page.slices.yieldIfOver();
-    page.add({ json });
-  }
-}
-
-/** Parses each item on its own, so that no step takes long. */
-async function readLargePage<T extends KubeObject>(page: PageDecoder<T>, list: Span): Promise<void> {
-  setMetadata(page, salvageMember(list, "metadata"));
-  const items = memberOf(list, "items");
-  for (const item of items ? elementsOf(items) : []) {
-    if (page.slices.isOver) await page.slices.yieldIfOver();
-    try {
-      page.add({ json: parse(item) });
-    } catch (thrown) {
-      page.addUndecodable(whyUndecodable(thrown), salvageObject(item));
+/** Decodes a page of a list while it arrives. At most one undecoded item is in memory. Throws `DecodeError`. */
+export async function readJsonPage<T extends KubeObject>(
+  page: PageDecoder<T>,
+  body: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const items = new JsonItems();
+  for await (const chunk of body) {
+    for (const item of items.push(chunk)) {
+      try {
+        page.add({ json: parse(item) });
+      } catch (thrown) {
+        page.addUndecodable(whyUndecodable(thrown), salvageObject(item));
+      }
+      if (page.slices.isOver) await page.slices.yieldIfOver();
     }
   }
-}
-
-function setMetadata<T extends KubeObject>(page: PageDecoder<T>, metadata: unknown): void {
-  if (!isRecord(metadata)) throw new DecodeError("not a list");
-  page.setMetadata({ json: metadata });
+  const list = parse(items.envelope());
+  if (!isRecord(list) || !isRecord(list["metadata"])) throw new DecodeError("not a list");
+  page.setMetadata({ json: list["metadata"] });
 }
 
 /**
@@ -96,14 +76,7 @@ function salvageMember(object: Span | undefined, name: string): unknown {
   return member && tryDecode(() => parse(valueAt(member, member.start)));
 }
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const COMMA = 0x2c;
 const COLON = 0x3a;
-const OPEN_LIST = 0x5b;
-const CLOSE_LIST = 0x5d;
-const OPEN_OBJECT = 0x7b;
-const CLOSE_OBJECT = 0x7d;
 
 /**
  * Finds a member of a JSON object without parsing the others. Works for text that is too large for JSON.parse, or invalid after the
@@ -124,16 +97,6 @@ function memberOf(object: Span, name: string): Span | undefined {
     at = skipComma(object, value.end);
   }
   return undefined;
-}
-
-/** Yields the elements of a JSON array. */
-function* elementsOf(array: Span): Generator<Span, void, void> {
-  let at = skipSpace(array, expect(array, skipSpace(array, array.start), OPEN_LIST));
-  while (array.bytes[at] !== CLOSE_LIST) {
-    const value = valueAt(array, at);
-    yield value;
-    at = skipSpace(array, skipComma(array, value.end));
-  }
 }
 
 /** Returns the value that starts at or after `at`. */
