@@ -9,12 +9,13 @@ import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
 import { workloadAdvice } from "./install/workload.ts";
 import { startInstalled } from "./install/start.ts";
+import { hidingPodToken } from "./pod-token.ts";
 import { startBehindProxy } from "./program.ts";
 import { keepingSecrets } from "./secret-traffic.ts";
 import type { SecretValues } from "./secret-values.ts";
 import { ENVTEST_RANGE, serviceRangeFor } from "./service-range.ts";
 import { ServiceRouter } from "./service-router.ts";
-import { accessNotes, type EnvVars } from "./variables.ts";
+import { type EnvVars, withheldNote } from "./variables.ts";
 
 /** Where the runs take place. */
 export type TrialPlace =
@@ -42,13 +43,15 @@ export interface LocalTrialOptions
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
   const { program, scenario, types, place, variables, artifacts, secrets, signal } = options;
+  hidingPodToken(variables); // refuses before anything starts
   await using router = options.installation?.workload && (await ServiceRouter.start());
   await using controlPlane =
     place.kind === "control-plane" ? controlPlaneFor(options, place.binaries, router) : undefined;
   if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
-  for (const message of accessNotes(variables)) options.note(message);
+  const withheld = withheldNote(variables);
+  if (withheld !== undefined) options.note(withheld);
   const random = seededRandom(1);
   const openCluster = (): Promise<TrialCluster> => {
     signal.throwIfAborted();

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { systemClock } from "../../library/base/index.ts";
 import { selfSignedPair } from "../../library/server/index.ts";
 import type { RunAccess, StartedProgram } from "../trial/index.ts";
+import { hidingPodToken } from "./pod-token.ts";
 import { ApiProxy } from "./proxy.ts";
 import { DisposalStack } from "./disposal-stack.ts";
 import { RestartingProgram } from "./restarts.ts";
@@ -32,6 +33,7 @@ export async function startBehindProxy(
   access: RunAccess,
   adapt: (launch: LaunchSpec & ProxyAccess) => () => LaunchSpec = (launch) => () => launch,
 ): Promise<StartedProgram> {
+  const hiding = hidingPodToken(variables);
   const token = randomBytes(32).toString("hex");
   const identity = selfSignedPair(Date.now());
   // Comparing hashes takes no time that depends on the token.
@@ -51,7 +53,7 @@ export async function startBehindProxy(
   const start = (): Subprocess => {
     const command = launch();
     const filled = command.words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig));
-    return new Subprocess(filled, command.env, token, access.mask);
+    return new Subprocess([...hiding, ...filled], command.env, token, access.mask);
   };
   void parts.use(child).run(start, access.onRestart);
   const started = parts.move();

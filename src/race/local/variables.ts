@@ -1,5 +1,4 @@
-// Decides which of the user's environment variables the program and the scenario get, and says what access they lose or keep.
-import { existsSync } from "node:fs";
+// Decides which of the user's environment variables the program and the scenario get, and says which they lose.
 
 export type EnvVars = Readonly<Record<string, string | undefined>>;
 
@@ -38,10 +37,9 @@ function withheldNames(variables: EnvVars): readonly string[] {
 
 export const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/** Returns what the user must know before the program starts for the first time. */
-export function accessNotes(variables: EnvVars, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
+/** Names the variables that the program won't get, if there are any. */
+export function withheldNote(variables: EnvVars): string | undefined {
   const withheld = withheldNames(variables).join(", ");
-  const variablesNote = `these environment variables are not passed on: ${withheld}. To pass one, use -- env NAME=VALUE PROGRAM`;
-  const tokenNote = `${tokenFile} exists. Unless --install hides it, some clients, such as kopf, prefer it to KUBECONFIG, and would connect to this pod's cluster: see docs/reference/race.md#the-program`;
-  return [...(withheld ? [variablesNote] : []), ...(existsSync(tokenFile) ? [tokenNote] : [])];
+  if (withheld === "") return undefined;
+  return `these environment variables are not passed on: ${withheld}. To pass one, use -- env NAME=VALUE PROGRAM`;
 }

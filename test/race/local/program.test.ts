@@ -7,7 +7,7 @@ import { request } from "node:https";
 import { dirname } from "node:path";
 import { describe, expect, it } from "vitest";
 import { startBehindProxy } from "../../../src/race/local/program.ts";
-import { accessNotes } from "../../../src/race/local/variables.ts";
+import { withheldNote } from "../../../src/race/local/variables.ts";
 import { bodyOf, type StartedProgram } from "../../../src/race/trial/index.ts";
 import type { ExchangeRequest } from "../../../src/library/base/index.ts";
 import { isRunning } from "../processes.ts";
@@ -77,16 +77,13 @@ describe("variables", () => {
     expect(got).toMatchObject({ ENABLE_WEBHOOKS: "false", HOME: home, USERPROFILE: home });
     expect(readdirSync(home)).toEqual([]);
     expect(statSync(folder).mode & 0o777).toBe(0o700);
-    expect(accessNotes(variables, `${home}/no-token`)).toEqual([
-      expect.stringContaining(
-        `these environment variables are not passed on: ${Object.keys(withheld).toSorted().join(", ")}. `,
-      ),
-    ]);
+    expect(withheldNote(variables)).toContain(
+      `these environment variables are not passed on: ${Object.keys(withheld).toSorted().join(", ")}. `,
+    );
   });
 
-  it("get no note if none is withheld, and the token of a pod gets one", () => {
-    expect(accessNotes(passed, `${import.meta.filename}.missing`)).toEqual([]);
-    expect(accessNotes(passed, import.meta.filename)).toEqual([expect.stringMatching(/kopf, prefer it to KUBECONFIG/)]);
+  it("get no note if none is withheld", () => {
+    expect(withheldNote(passed)).toBeUndefined();
   });
 });
 
