@@ -13,17 +13,18 @@ export function statusOf(error: unknown): number | undefined {
 }
 
 /**
- * Returns what a span may know of an error. If it is an API error or wraps one, that is only the status and the reason, because the text
- * of the API server can quote any object. `quoted` is an API error whose text it is known to contain.
+ * Returns what a span may know of an error: its type, and the status and reason if it is an API error or wraps one. Never its text,
+ * which can quote a password or any object. `quoted` is an API error whose text it is known to contain.
  */
-export function spanError(thrown: unknown, quoted?: ApiError): unknown {
+export function spanError(thrown: unknown, quoted?: ApiError): Error {
+  const name = thrown instanceof Error ? thrown.name : typeof thrown;
   const errors = [...errorTree(thrown), quoted];
   const own = errors.find((error) => error instanceof ApiError);
   const status = own ? { code: own.status, reason: own.reason } : otherStatus(errors, fullMessageOf(thrown));
-  if (!status) return thrown;
+  if (!status) return Object.assign(new Error(name), { name });
   const message = status.code === 0 ? status.reason : `${status.code} ${status.reason}`;
   const error = new ApiError({ status: status.code, reason: status.reason, message });
-  return Object.assign(error, { name: thrown instanceof Error ? thrown.name : typeof thrown });
+  return Object.assign(error, { name });
 }
 
 function otherStatus(errors: readonly unknown[], text: string): { code: number; reason: string } | undefined {

@@ -9,7 +9,6 @@ import {
 import {
   type Attributes,
   type Clock,
-  messageOf,
   omitUndefined,
   type Span,
   type SpanContext,
@@ -199,8 +198,9 @@ class RecordedSpan implements Span {
 
   fail(error: unknown): void {
     if (this.#ended) return;
-    this.otel.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(spanError(error)) });
-    this.otel.setAttribute("error.type", error instanceof Error ? error.name : typeof error);
+    const { name, message } = spanError(error);
+    this.otel.setStatus({ code: SpanStatusCode.ERROR, message });
+    this.otel.setAttribute("error.type", name);
     // A 404 is often expected, so it's no reason to keep the trace. If it does matter, the root fails too.
     if (this.#isRoot || !isNotFound(error)) this.tree.failed();
   }

@@ -124,10 +124,13 @@ describe("a span", () => {
     expect(messageOf(spanError(thrown))).toBe("422 Invalid");
   });
 
-  test.each(["database is down", "cannot load (422 Orders) in time"])("gets the error %s", (text) => {
-    const own = new Error(text);
-    expect(spanError(own)).toBe(own);
-  });
+  test.each(["cannot connect with password=s3cret", "cannot load (422 Orders) in time"])(
+    "gets only the type of the error %s",
+    (text) => {
+      expect(messageOf(spanError(new TypeError(text)))).toBe("TypeError");
+      expect(messageOf(spanError(text))).toBe("string");
+    },
+  );
 });
 
 describe("the error of another client", () => {

@@ -99,7 +99,7 @@ describe("startOpenTelemetry", () => {
     expect(received?.links?.map(({ traceId }) => traceId)).toEqual([1, 2, 3].map((digit) => String(digit).repeat(32)));
     expect(attribute(received, "k8s.namespace.name")).toBe("shop");
     expect(attribute(received, "absent")).toBeUndefined();
-    expect(child?.status).toEqual({ code: 2, message: "forbidden" });
+    expect(child?.status).toEqual({ code: 2, message: "Error" });
     expect([lastedMs(received), lastedMs(child)]).toEqual([100, 40]);
     expect(received?.startTimeUnixNano).toBe("1767323045000000000");
   });
