@@ -109,9 +109,8 @@ export function withOverrides(selected: SelectedCluster, overrides: ConnectionOv
   };
   const user = overriddenUser(selected.user, overrides);
   requireSupported(user);
-  // Credentials go over plain HTTP only to a server that the kubeconfig or the pod names with http://.
-  const isExposed = /^http:/i.test(server) && server !== selected.server;
-  return { ...selected, server, cluster, user: isExposed ? withoutIdentity(user) : user };
+  // As in kubectl, credentials never travel in the clear.
+  return { ...selected, server, cluster, user: /^http:/i.test(server) ? withoutIdentity(user) : user };
 }
 
 function overriddenUser(user: UserEntry, overrides: ConnectionOverrides): UserEntry {

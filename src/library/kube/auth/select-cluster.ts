@@ -20,14 +20,25 @@ export async function selectCluster(
   const { kubeconfig, context, overrides = {} } = options;
   if (isKubeConfig(kubeconfig)) return loadedCluster(kubeconfig, options);
   const files = kubeconfig ? [kubeconfig] : defaultFiles(options, serviceAccount);
-  if (files === "in-cluster") {
-    const warning = "Ignoring the context, because there is no kubeconfig";
-    if (context) resolveEnv(options.env).log.warn(warning, { using: "the pod's service account" });
-    return withOverrides(podCluster(serviceAccount), overrides);
-  }
-  const { loadKubeconfig } = await import("./kubeconfig-file.ts");
-  const config = merge(await Promise.all(files.map((file) => loadKubeconfig(file))));
-  return selectContext(config, `kubeconfig ${files.join(delimiter)}`.trim(), options);
+  const config = merge(
+    await Promise.all(files.map(async (file) => (await import("./kubeconfig-file.ts")).loadKubeconfig(file))),
+  );
+  if (!mayUsePod(options, serviceAccount) || config.currentContext || (context && files.length > 0))
+    return selectContext(config, `kubeconfig ${files.join(delimiter)}`.trim(), options);
+  const warning = "Ignoring the context, because there is no kubeconfig";
+  if (context) resolveEnv(options.env).log.warn(warning, { using: "the pod's service account" });
+  return withOverrides(podCluster(serviceAccount), overrides);
+}
+
+/** As in kubectl, the pod's service account is the last resort: the user has named no file, entry or address. */
+function mayUsePod({ kubeconfig, overrides = {} }: LoadClusterOptions, serviceAccount: string): boolean {
+  const isNamed =
+    kubeconfig || listedFiles().length > 0 || overrides.server || overrides.clusterName || overrides.userName;
+  return !isNamed && Boolean(process.env["KUBERNETES_SERVICE_HOST"]) && existsSync(join(serviceAccount, "token"));
+}
+
+function listedFiles(): readonly string[] {
+  return (process.env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
 }
 
 function loadedCluster(loaded: KubeConfigLike, options: LoadClusterOptions): SelectedCluster {
@@ -41,18 +52,14 @@ function loadedCluster(loaded: KubeConfigLike, options: LoadClusterOptions): Sel
   return selected.contextName === POD_CONTEXT ? { ...selected, contextName: undefined, source: "pod" } : selected;
 }
 
-function defaultFiles(
-  { context, overrides = {} }: LoadClusterOptions,
-  serviceAccount: string,
-): readonly string[] | "in-cluster" {
+function defaultFiles(options: LoadClusterOptions, serviceAccount: string): readonly string[] {
   // Like kubectl, ignores missing files in KUBECONFIG.
-  const variable = process.env["KUBECONFIG"] ?? "";
-  const listed = variable.split(delimiter).filter((file) => file !== "");
+  const listed = listedFiles();
   const defaultFile = join(homeFolder(), ".kube", "config");
   const existing = (listed.length > 0 ? listed : [defaultFile]).filter((file) => existsSync(file));
-  // An address needs no file, and never gets the token of the pod.
-  if (overrides.server || (listed.length > 0 && existing.length > 0)) return existing;
-  if (looksLikeContent(variable)) {
+  // An address needs no file, and neither does a pod.
+  if (existing.length > 0 || options.overrides?.server || mayUsePod(options, serviceAccount)) return existing;
+  if (looksLikeContent(process.env["KUBECONFIG"] ?? "")) {
     const message = "KUBECONFIG looks like file contents rather than a path";
     throw new StalewatchError(
       "KUBECONFIG_NOT_FOUND",
@@ -61,9 +68,6 @@ function defaultFiles(
     );
   }
   if (listed.length > 0) throw notFound(`KUBECONFIG is ${listed.join(", ")}, which does not exist`);
-  const namesEntry = overrides.clusterName || overrides.userName || (context && existing.length > 0);
-  if (isPod(serviceAccount) && !namesEntry) return "in-cluster";
-  if (existing.length > 0) return existing;
   throw notFound(`no kubeconfig found: KUBECONFIG is not set and ${defaultFile} does not exist`);
 }
 
@@ -74,10 +78,6 @@ function homeFolder(): string {
   } catch {
     return "/";
   }
-}
-
-function isPod(serviceAccount: string): boolean {
-  return Boolean(process.env["KUBERNETES_SERVICE_HOST"]) && existsSync(join(serviceAccount, "token"));
 }
 
 function notFound(message: string): StalewatchError {

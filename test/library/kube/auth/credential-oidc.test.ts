@@ -31,7 +31,11 @@ afterEach(async () => {
 });
 
 const jsonWith = (config: object = {}): string =>
-  kubeconfigText({ server: network.url("plainApi"), user: oidcUser(network, config) });
+  kubeconfigText({
+    server: network.url("api"),
+    cluster: { "insecure-skip-tls-verify": true },
+    user: oidcUser(network, config),
+  });
 const yamlWith = (config: object = {}): string =>
   `# Mine\n${stringify(JSON.parse(jsonWith(config)), { lineWidth: 0 })}`;
 const SAVED = { "id-token": REFRESHED_ID_TOKEN, "refresh-token": "refresh-1" };

@@ -10,6 +10,8 @@ import { kubeconfigText, TemporaryFiles } from "../temporary-files.ts";
 
 const sendsVersion: RequestListener = (_request, response) => sendJson(response, { gitVersion: "v1" });
 
+const TRUSTING = { "certificate-authority-data": btoa(certificate) };
+
 let files: TemporaryFiles;
 let recorded: Recorded;
 let server: LoopbackServer;
@@ -18,7 +20,7 @@ let cluster: Cluster | undefined;
 beforeEach(async () => {
   files = new TemporaryFiles();
   recorded = recordingEnv();
-  server = await LoopbackServer.start(sendsVersion);
+  server = await LoopbackServer.start(sendsVersion, { tls: true });
 });
 afterEach(async () => {
   await cluster?.close();
@@ -29,7 +31,7 @@ afterEach(async () => {
 /** Returns a client whose credential plugin is a script for Node. */
 async function clientFor(script: string, exec: object = {}, more: object = {}): Promise<KubeClient> {
   const plugin = { command: process.execPath, args: ["-e", script], interactiveMode: "Never", ...exec };
-  const text = kubeconfigText({ server: server.url, user: { exec: plugin }, ...more });
+  const text = kubeconfigText({ server: server.url, cluster: TRUSTING, user: { exec: plugin }, ...more });
   cluster = await loadCluster({ kubeconfig: files.write("config", text), env: recorded.env });
   return new KubeClient(cluster);
 }

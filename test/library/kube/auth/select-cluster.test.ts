@@ -54,17 +54,23 @@ describe("in a pod", () => {
   });
 
   test.each<[LoadClusterOptions, string]>([
-    [{}, POD],
-    [{ overrides: { as: "ann" } }, POD],
+    [{}, FILE],
+    [{ overrides: { as: "ann" } }, FILE],
     [{ context: "main" }, FILE],
     [{ overrides: { userName: "u" } }, FILE],
     [{ overrides: { server: "https://flag.test" } }, "https://flag.test"],
   ])("with ~/.kube/config, %j selects %s", async (options, server) => {
     files.write(".kube/config", kubeconfigText({ server: FILE }));
     const { env, warnings } = recordingEnv();
-    const source = server === POD ? "pod" : "kubeconfig";
+    const source = "kubeconfig";
     expect(await selectCluster({ ...options, env }, files.directory)).toMatchObject({ server, source });
     expect(warnings).toEqual([]);
+  });
+
+  test("with an empty ~/.kube/config or none, the service account is used", async () => {
+    expect(await selectCluster({}, files.directory)).toMatchObject({ server: POD, source: "pod" });
+    files.write(".kube/config", "apiVersion: v1\nkind: Config\n");
+    expect(await selectCluster({}, files.directory)).toMatchObject({ server: POD, source: "pod" });
   });
 
   test("without a kubeconfig, a context is ignored with a warning", async () => {

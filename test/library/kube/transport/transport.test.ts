@@ -549,21 +549,34 @@ function printing(output: string): object {
 }
 
 describe("credentials", () => {
+  const cluster = { "certificate-authority-data": btoa(certificate) };
+
+  it.each([{ token: "t0ken" }, { username: "me", password: "pass" }, printing(credentialOf("from-plugin"))])(
+    "are never sent over plain HTTP: %j",
+    async (user) => {
+      await using server = await LoopbackServer.start(sendsJob);
+      await new KubeClient(await clusterOf({ server: server.url, user })).get(jobs, ref);
+      expect(server.requests.map(({ headers }) => headers.authorization)).toEqual([undefined]);
+    },
+  );
+
   it.each([
     ["a token", { token: "t0ken" }, "Bearer t0ken"],
     ["a password", { username: "me", password: "pass" }, `Basic ${Buffer.from("me:pass").toString("base64")}`],
     ["nothing", {}, undefined],
   ])("are sent for a user with %s", async (_what, user, authorization) => {
-    await using server = await LoopbackServer.start(sendsJob);
-    await new KubeClient(await clusterOf({ server: server.url, user })).get(jobs, ref);
+    await using server = await LoopbackServer.start(sendsJob, { tls: true });
+    await new KubeClient(await clusterOf({ server: server.url, cluster, user })).get(jobs, ref);
     expect(server.requests[0]?.headers.authorization).toBe(authorization);
   });
 
   it("may come from a token file, which is read again every minute", async () => {
-    await using server = await LoopbackServer.start(sendsJob);
+    await using server = await LoopbackServer.start(sendsJob, { tls: true });
     const clock = new VirtualClock();
     files.write("token", "first\n");
-    const client = new KubeClient(await clusterOf({ server: server.url, user: { tokenFile: "token" } }, clock));
+    const client = new KubeClient(
+      await clusterOf({ server: server.url, cluster, user: { tokenFile: "token" } }, clock),
+    );
     await client.get(jobs, ref);
     files.write("token", "second\n");
     await client.get(jobs, ref);
@@ -574,26 +587,27 @@ describe("credentials", () => {
   });
 
   it("may come from a plugin, and errors never quote its output", async () => {
-    await using server = await LoopbackServer.start(sendsJob);
-    await new KubeClient(await clusterOf({ server: server.url, user: printing(credentialOf("from-plugin")) })).get(
-      jobs,
-      ref,
-    );
+    await using server = await LoopbackServer.start(sendsJob, { tls: true });
+    await new KubeClient(
+      await clusterOf({ server: server.url, cluster, user: printing(credentialOf("from-plugin")) }),
+    ).get(jobs, ref);
     expect(server.requests[0]?.headers.authorization).toBe("Bearer from-plugin");
-    const broken = new KubeClient(await clusterOf({ server: server.url, user: printing("s3cret-token") }));
+    const broken = new KubeClient(await clusterOf({ server: server.url, cluster, user: printing("s3cret-token") }));
     const thrown: unknown = await broken.get(jobs, ref).catch((error: unknown) => error);
     expect(thrown).toMatchObject({ code: "API_CREDENTIALS_UNAVAILABLE" });
     expect(String(thrown)).not.toContain("s3cret");
   });
 
   it("are refreshed soon after a 401 response", async () => {
-    await using server = await LoopbackServer.start(({ headers }, response) =>
-      headers.authorization === "Bearer renewed" ? sendJson(response, job) : sendJson(response, {}, 401),
+    await using server = await LoopbackServer.start(
+      ({ headers }, response) =>
+        headers.authorization === "Bearer renewed" ? sendJson(response, job) : sendJson(response, {}, 401),
+      { tls: true },
     );
     const clock = new VirtualClock();
     const path = files.write("impersonate", "old");
     const client = new KubeClient(
-      await clusterOf({ server: server.url, user: { exec: { command: "cat", args: [path] } } }, clock),
+      await clusterOf({ server: server.url, cluster, user: { exec: { command: "cat", args: [path] } } }, clock),
     );
     files.write("impersonate", credentialOf("old"));
     await expect(client.get(jobs, ref)).rejects.toMatchObject({ code: "API_UNAUTHORIZED" });
