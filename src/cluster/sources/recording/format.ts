@@ -84,9 +84,9 @@ export class RecordingFile {
     this.#closed.catch(() => {}); // thrown by the next call
   }
 
-  /** Creates the file, and never overwrites one. Rejects with `FILE_UNWRITABLE`, as all methods do. */
+  /** Creates the file for its owner only, and never overwrites one. Rejects with `FILE_UNWRITABLE`, as all methods do. */
   static async create(path: string, clock: Clock): Promise<RecordingFile> {
-    const file = await open(path, "wx").catch((error: unknown) => {
+    const file = await open(path, "wx", 0o600).catch((error: unknown) => {
       throw unwritable(path, error);
     });
     return new RecordingFile(path, clock, file.createWriteStream());

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { constants, gunzipSync } from "node:zlib";
@@ -23,4 +23,10 @@ it("has each line in a compressed file after five seconds, and no timer while it
   expect(setTimer).toHaveBeenCalledTimes(2);
   await file.close();
   expect(gunzipSync(readFileSync(path)).toString()).toContain('"END"');
+});
+
+it("is readable by its owner only", async () => {
+  const path = join(folderOf({}), "r.ndjson");
+  await (await RecordingFile.create(path, new VirtualClock())).close();
+  expect(statSync(path).mode & 0o777).toBe(0o600);
 });
