@@ -64,7 +64,7 @@ export function testAlertTemplate(): string {
 export function alertmanagerTemplate(): string {
   const owners = placeholder("ownerLabels");
   const specOf = (settings: RuleSettings): unknown =>
-    (operatorAlertmanagerConfig({ ...settings, ownerLabels: [owners], teams: [] }) as { spec: object }).spec;
+    (operatorAlertmanagerConfig({ ...settings, ownerLabels: [owners] }) as { spec: object }).spec;
   return template("alertmanager", {}, specOf)
     .replaceAll('"{{ $.ownerLabels }}",', "{{ range $.ownerLabels }}{{ quote . }},{{ end }}")
     .replaceAll(',"{{ $.ownerLabels }}"', "{{ range $.ownerLabels }},{{ quote . }}{{ end }}");

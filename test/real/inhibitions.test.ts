@@ -171,12 +171,12 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       const jobs = ["shop", "data", "mail", "search"].flatMap(stuckJobOf);
       const byMinute = fired({ dev: stuckJobOf("shop"), prod: jobs });
       expect(await deliver(withStackDefaults(config), byMinute, "site owner_name")).toEqual([
-        // Teams without a route share a receiver, but not a notification.
+        // Teams share a receiver, but not a notification.
+        "platform: dev shop-export",
+        "platform: prod data-export",
         "platform: prod mail-export",
         "platform: prod search-export",
-        "team-data: prod data-export",
-        "team-shop: dev shop-export",
-        "team-shop: prod shop-export",
+        "platform: prod shop-export",
       ]);
     });
 

@@ -1,12 +1,10 @@
 import type { MixinSettings } from "../settings.ts";
 import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
 import { type Matcher, alertNamed } from "./matchers.ts";
-import { receiversOf, rootRoute, type Route } from "./routes.ts";
+import { RECEIVERS, rootRoute, type Route } from "./routes.ts";
 
 interface AlertmanagerSettings extends MixinSettings {
   readonly ownerLabels?: readonly string[];
-  /** The teams that get a route of their own in an AlertmanagerConfig. Defaults to two examples. */
-  readonly teams?: readonly string[];
 }
 
 export interface AlertmanagerFile {
@@ -15,8 +13,7 @@ export interface AlertmanagerFile {
   readonly receivers: readonly { readonly name: string }[];
 }
 
-const RECEIVERS_NOTE =
-  "The receivers won't send anything until you add your integrations. Replace the team routes with your own.";
+const RECEIVERS_NOTE = "The receivers won't send anything until you add your integrations.";
 
 /** What to do before the output works, as lines of a comment. */
 export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operator", readonly string[]>> = {
@@ -45,7 +42,7 @@ export function alertmanagerFile({
   return {
     route: fileRoute(rootRoute(clusterLabel, ownerLabels)),
     inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => fileInhibition(inhibition, clusterLabel)),
-    receivers: receiversOf().map((name) => ({ name })),
+    receivers: RECEIVERS.map((name) => ({ name })),
   };
 }
 
@@ -74,20 +71,19 @@ function fileInhibition(inhibition: Inhibition, clusterLabel: string): object {
 export function operatorAlertmanagerConfig({
   clusterLabel = "cluster",
   ownerLabels = [],
-  teams,
 }: AlertmanagerSettings = {}): object {
   return {
     apiVersion: "monitoring.coreos.com/v1alpha1",
     kind: "AlertmanagerConfig",
     metadata: { name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch" } },
     spec: {
-      route: operatorRoute({ matchers: [alertNamed(".+")], ...rootRoute(clusterLabel, ownerLabels, teams) }),
+      route: operatorRoute({ matchers: [alertNamed(".+")], ...rootRoute(clusterLabel, ownerLabels) }),
       inhibitRules: inhibitions.map((inhibition) => ({
         sourceMatch: inhibition.source.map(matcherObject),
         targetMatch: inhibition.target.map(matcherObject),
         equal: equalLabels(inhibition, clusterLabel),
       })),
-      receivers: receiversOf(teams).map((name) => ({ name })),
+      receivers: RECEIVERS.map((name) => ({ name })),
     },
   };
 }

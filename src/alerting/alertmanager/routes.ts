@@ -15,19 +15,10 @@ export interface Route {
 /** The labels that tell two causes apart. The Jobs of one namespace and team that have the same problem share a notification. */
 const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", "job", "controller"];
 
-/** Example teams, which users replace. */
-const TEAMS = ["shop", "data"];
+export const RECEIVERS: readonly string[] = ["on-call", "platform", "nobody"];
 
-export function receiversOf(teams: readonly string[] = TEAMS): readonly string[] {
-  return ["on-call", "platform", ...teams.map((team) => `team-${team}`), "nobody"];
-}
-
-/** Routes critical alerts to on-call, and warnings to a team or else to platform. The first owner label or the namespace names the team. */
-export function rootRoute(
-  clusterLabel: string,
-  ownerLabels: readonly string[],
-  teams: readonly string[] = TEAMS,
-): Route {
+/** Routes critical alerts to on-call, and warnings to platform. Each value of an owner label gets its own notification. */
+export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]): Route {
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
   // One program is one incident, so a symptom joins the notification about its cause.
@@ -37,12 +28,6 @@ export function rootRoute(
     matchers: [alertNamed("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
     groupBy: [clusterLabel, "alertname", "cause"],
   };
-  const [teamLabel] = names;
-  const ofTeams = teams.map((team): Route => ({
-    matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
-    receiver: `team-${team}`,
-    routes: [programs],
-  }));
   return {
     receiver: "platform",
     groupBy,
@@ -53,7 +38,6 @@ export function rootRoute(
       { matchers: [hasSeverity("info")], receiver: "nobody" },
       { matchers: [hasSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [kueue, programs] },
       kueue,
-      ...ofTeams,
       programs,
     ],
   };

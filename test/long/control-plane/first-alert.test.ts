@@ -99,8 +99,8 @@ describeReal(
     }, 600_000);
     afterAll(() => stack.disposeAsync());
 
-    test("ten seconds after the installation is one notification, to the team", async () => {
-      expect(before.notifications.map(headOf)).toEqual(["firing team-shop StalewatchJobsBlocked"]);
+    test("ten seconds after the installation is one notification", async () => {
+      expect(before.notifications.map(headOf)).toEqual(["firing platform StalewatchJobsBlocked"]);
       expect(before.notifications.map(textOf).join()).toMatch(new RegExp(`^.*quota ${namespace}/compute\\b`));
       const alerts = await before.prometheus.query("ALERTS");
       expect(alerts.map(({ metric }) => metric["alertname"])).toEqual(["StalewatchJobsBlocked"]);

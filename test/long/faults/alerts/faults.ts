@@ -33,7 +33,7 @@ export const oldJobs: Fault = {
 
 const fullQuota: Fault = {
   name: "full quota",
-  notifies: "team-data StalewatchJobsBlocked",
+  notifies: "platform StalewatchJobsBlocked",
   text: /ResourceQuota compute.*pods=0\n.*\b8\b.*stalewatch jobs -n data$/,
   shows: /Late CronJobs: 2\n.*ResourceQuota compute/s,
   async inject(monitored) {
@@ -62,7 +62,7 @@ const fullQuota: Fault = {
 
 const missingImage: Fault = {
   name: "missing image",
-  notifies: "team-shop StalewatchJobStuck",
+  notifies: "platform StalewatchJobStuck",
   text: /^.*Job shop\/export .*example.test\/main/,
   shows: /Stuck: 1\n.*example.test\/main/s,
   inject: ({ cluster }) => createJob(cluster, "shop", "export"),
@@ -142,7 +142,7 @@ const shortSyncPeriod: Fault = {
 
 const failedRun: Fault = {
   name: "failed nightly run",
-  notifies: "team-shop StalewatchJobFailed",
+  notifies: "platform StalewatchJobFailed",
   text: /^.*CronJob shop\/nightly .*main.*code 1\b/,
   shows: /Failed: 1\n.*nightly.*code 1/s,
   async inject(monitored) {
