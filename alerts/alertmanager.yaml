@@ -1,5 +1,5 @@
 # Generated from src/alerting: npm run generate. Changes made here are lost.
-# For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations. Replace the team routes with your own.
+# For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations.
 # The last 4 inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.
 route:
   receiver: platform
@@ -44,24 +44,6 @@ route:
         - cluster
         - alertname
         - cause
-    - matchers:
-        - namespace=~"shop|shop-.+"
-      receiver: team-shop
-      routes:
-        - matchers:
-            - program_id=~".+"
-          group_by:
-            - cluster
-            - program_id
-    - matchers:
-        - namespace=~"data|data-.+"
-      receiver: team-data
-      routes:
-        - matchers:
-            - program_id=~".+"
-          group_by:
-            - cluster
-            - program_id
     - matchers:
         - program_id=~".+"
       group_by:
@@ -195,6 +177,4 @@ inhibit_rules:
 receivers:
   - name: on-call
   - name: platform
-  - name: team-shop
-  - name: team-data
   - name: nobody

@@ -23,7 +23,8 @@ import {
   mayFollowFromControlPlane,
   RootCauses,
   serverFinding,
-  withoutTerminationMessage,
+  type OutputChoice,
+  withAllowedOutput,
 } from "../cluster/findings/index.ts";
 import {
   type CachedCounts,
@@ -51,10 +52,7 @@ export interface ReportsWithLogs extends Reports {
 
 export type Feature = keyof Reports;
 
-export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "delayHistoryMs"> {
-  /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
-  readonly terminationMessages?: boolean;
-}
+export interface FeatureOptions extends CheckOptions, OutputChoice, Pick<ControllersOptions, "delayHistoryMs"> {}
 
 /** What to read, besides API objects, to explain why a controller does not work. */
 export interface InspectOptions {
@@ -138,7 +136,7 @@ export class Features implements ReportsWithLogs {
     const explained = explainByRuns(linked.map(explainByKueue)).filter(
       ({ state }) => query.all === true || state !== "pending",
     );
-    return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
+    return explained.map((finding) => withAllowedOutput(finding, this.#options));
   }
 
   #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: ObjectFilter): readonly Finding[] {

@@ -81,7 +81,12 @@ export class ClusterMonitor {
     env.meter.onCollect(() => evaluation.catchUp(MAX_HELD_AT_SCRAPE), "held_events");
     if (only === undefined) publishJobActivity(source, env);
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
-    const features = (this.features = new Features(source, () => evaluation, { ...options, logs }, env));
+    const features = (this.features = new Features(
+      source,
+      () => evaluation,
+      { showsLogs: options.keepLogs === true, ...options, logs },
+      env,
+    ));
     this.caches = new CacheReport(source, evaluation, features, env);
     const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
     if (only !== "cronJobs") features.useControllers();

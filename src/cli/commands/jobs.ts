@@ -4,8 +4,8 @@
 // A bare name is ambiguous: `stalewatch jobs backup` may mean a Job or its owner, such as a CronJob. So there can be
 // two lookups, and the second only runs if the first finds nothing.
 import { omitUndefined, systemClock } from "../../library/base/index.ts";
-import { type JobsReport, type JobsQuery } from "../../jobs/index.ts";
-import { type Finding, changesExitCode, withoutTerminationMessage } from "../../cluster/findings/index.ts";
+import type { JobsReport, JobsQuery } from "../../jobs/index.ts";
+import { type Finding, changesExitCode, withAllowedOutput } from "../../cluster/findings/index.ts";
 import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -116,11 +116,12 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
   const lookups = argument === undefined ? [] : lookupsOf(argument);
   const [first = {}, second] = lookups;
   const logs = wantsLogs(request, terminal);
+  const output = { terminationMessages, showsLogs: logs };
   const readsLogs = logs && !request.watch;
   return {
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
-    options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod, lookups },
+    options: { ...owners, thresholds, ...output, cronTimeZone, pod: first.pod, lookups },
     ask(reports, namespaces) {
       const report = reports.jobs({ all, selector, namespaces, readsLogs, ...first });
       return !second || isFound(report) ? report : preferOwner(reports.jobs({ all, namespaces, ...second }), report);
@@ -136,7 +137,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
           terminal,
           "the sidecar is not keeping logs: start it with --keep-logs, or omit --sidecar if the pod still exists",
         );
-      const findings = terminationMessages ? report.findings : report.findings.map(withoutTerminationMessage);
+      const findings = report.findings.map((finding) => withAllowedOutput(finding, output));
       return { ...report, findings: logs && report.keepsLogs ? showingLogs(findings, request, context) : findings };
     },
     async complete(report, transport) {

@@ -75,6 +75,7 @@ type SidecarSettings = Omit<
   | "metricsBindAddress"
   | "ownerRules"
   | "selector"
+  | "showsLogs"
   | "targets"
   | "version"
 > & { readonly metricsBindAddress?: string };

@@ -20,6 +20,7 @@ export interface RawFinding
     Pick<
       Finding,
       | "terminationMessage"
+      | "terminationMessageMayBeLog"
       | "log"
       | "noLog"
       | "detail"
@@ -154,6 +155,8 @@ export interface Finding extends FindingCore {
   readonly laterSuccess?: string;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
+  /** The kubelet may have taken that message from the log, so it's only shown where logs are. */
+  readonly terminationMessageMayBeLog?: true;
   /** The log that matters. Its text is read only on request. */
   readonly log?: ContainerLog;
   readonly noLog?: NoLog;
@@ -182,10 +185,21 @@ export function changesExitCode(finding: Finding): boolean {
   return needsAttention(finding) && (!finding.mayBeHealthy || finding.severity === "critical");
 }
 
-export function withoutTerminationMessage(finding: Finding): Finding {
+export interface OutputChoice {
+  /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
+  readonly terminationMessages?: boolean;
+  /** Whether the reader may see the text of logs. Defaults to false. */
+  readonly showsLogs?: boolean;
+}
+
+/** Removes the termination message unless the reader may see it. */
+export function withAllowedOutput(
+  finding: Finding,
+  { terminationMessages = true, showsLogs = false }: OutputChoice,
+): Finding {
   if (finding.terminationMessage === undefined) return finding;
-  const { terminationMessage: _, ...rest } = finding;
-  return rest;
+  const { terminationMessage: _, terminationMessageMayBeLog: mayBeLog, ...rest } = finding;
+  return terminationMessages && (showsLogs || !mayBeLog) ? finding : rest;
 }
 
 /** Returns the finding with its age at another time. Its severity changes only with the next evaluation. */

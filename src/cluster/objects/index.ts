@@ -147,3 +147,4 @@ export { hasWaitedForRoom, allowForQueue } from "./job/scheduling-wait.ts";
 export * from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { atOrigin, unitOf } from "./causes/rule.ts";
+export { terminationFields } from "./pod/termination-message.ts";

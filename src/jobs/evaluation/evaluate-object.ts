@@ -344,7 +344,12 @@ function toFinding<T extends KubeObject>(
       hitDeadline: raw.hitDeadline,
       laterSuccess: raw.laterSuccess,
     }),
-    ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
+    ...omitUndefined({
+      terminationMessage: raw.terminationMessage,
+      terminationMessageMayBeLog: raw.terminationMessageMayBeLog,
+      log: raw.log,
+      noLog: raw.noLog,
+    }),
     ...(now < briefUntil(raw, thresholds) && { endsSoon: true }),
     ...silenceFields(silence),
     ...workloadFields(resource, object, owner),

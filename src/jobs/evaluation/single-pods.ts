@@ -37,6 +37,7 @@ import {
   isDeleting,
   isTracked,
   type ClusterSnapshot,
+  terminationFields,
 } from "../../cluster/objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
@@ -138,14 +139,13 @@ const podFailed: Check<Pod> = {
       next: [readEvents("Pod", pod)],
     };
     const failure = describePodFailure(pod, standInJob(pod), cluster) ?? unknown;
-    const terminationMessage = failureOf(pod)?.container?.terminationMessage;
     return {
       ...failure,
       ...since,
       state: "failed",
       ...(isOfJob(pod) && cronRunOf(pod).minute === 0 && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
       evidence: [`${nameOf("Pod", pod)}: phase Failed`],
-      ...(terminationMessage && { terminationMessage }),
+      ...terminationFields(failureOf(pod)?.container),
     };
   },
 };

@@ -240,6 +240,7 @@ export interface ContainerFailure extends ContainerExit {
   readonly reason: string;
   /** The end of what the container wrote. May contain secrets. */
   readonly terminationMessage: string;
+  readonly terminationMessageMayBeLog?: true;
   /** The container has started again since then. */
   readonly previous: boolean;
   readonly isInit?: true;

@@ -1,4 +1,5 @@
 import { formatDuration, pluralize } from "../../../library/base/index.ts";
+import { type TerminationFields, terminationFields } from "../pod/termination-message.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../../library/kube/index.ts";
 import {
   KEEP_NEXT_LOG,
@@ -51,11 +52,9 @@ export function needsEvents({ condition, failure }: Pick<JobFailure, "condition"
 }
 
 /** Returns the finding of a failed Job. Its deadline explains it first, then the status of its failed pod, and then events. */
-export function describeFailure(known: JobFailure): FailureText & Pick<RawFinding, "evidence" | "terminationMessage"> {
+export function describeFailure(known: JobFailure): FailureText & Pick<RawFinding, "evidence"> & TerminationFields {
   const { job, condition, failure, pod, words } = known;
   const isLate = condition.reason === "DeadlineExceeded";
-  // An earlier attempt does not explain a deadline.
-  const terminationMessage = isLate ? undefined : failure?.container?.terminationMessage;
   const explanation = explainFailure(known);
   const { failedIndexes } = job.status;
   return {
@@ -70,7 +69,8 @@ export function describeFailure(known: JobFailure): FailureText & Pick<RawFindin
           ]
         : []),
     ],
-    ...(terminationMessage && { terminationMessage }),
+    // An earlier attempt does not explain a deadline.
+    ...terminationFields(isLate ? undefined : failure?.container),
   };
 }
 

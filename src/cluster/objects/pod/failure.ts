@@ -10,7 +10,7 @@ import type { ContainerExit, ContainerFailure, PodFailure } from "../cluster/clu
 import { conditionOf } from "../job/job.ts";
 import { exitOf, hasNeverRun, hasProcess, isRemovedByRule, isSignaled } from "./container-exit.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
-import { quotedTerminationMessage } from "./termination-message.ts";
+import { fallsBackToLog, quotedTerminationMessage } from "./termination-message.ts";
 
 /** Returns why a pod or a container in it failed. Undefined if none did, or if they only stopped because the pod was deleted. */
 export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
@@ -78,6 +78,7 @@ function containerFailure(
     exitCode: ended.exitCode,
     reason: quoted(ended.reason),
     terminationMessage: isLost ? "" : quotedTerminationMessage(ended.message),
+    ...(fallsBackToLog(pod, name) && { terminationMessageMayBeLog: true }),
     previous: ended !== state?.terminated,
     ...(pod.status.initContainerStatuses?.some((status) => status.name === name) && { isInit: true }),
   };

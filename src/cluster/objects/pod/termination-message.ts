@@ -1,5 +1,8 @@
 import { oneLine } from "../../../library/base/index.ts";
 import { masked } from "../../../formats/mask/index.ts";
+import type { DeepReadonly, Pod } from "../../../library/kube/index.ts";
+import type { RawFinding } from "../../findings/index.ts";
+import type { ContainerFailure } from "../cluster/cluster-view.ts";
 
 /** How much of the end is kept. With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
 const MAX_LENGTH = 250;
@@ -21,4 +24,20 @@ export function quotedTerminationMessage(message: string = ""): string {
   const intact = (mayBeCut ? text.replace(BROKEN_START, "") : text).trim();
   const isWhole = !mayBeCut && intact.length <= MAX_LENGTH;
   return oneLine(isWhole ? intact : `...${intact.slice(-MAX_LENGTH)}`);
+}
+
+/** Whether the kubelet uses the end of this container's log if it writes no message. The status doesn't say which it did. */
+export function fallsBackToLog({ spec }: DeepReadonly<Pod>, container: string): boolean {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some(
+    ({ name, terminationMessagePolicy }) => name === container && terminationMessagePolicy === "FallbackToLogsOnError",
+  );
+}
+
+export type TerminationFields = Pick<RawFinding, "terminationMessage" | "terminationMessageMayBeLog">;
+
+/** Returns what a finding has of a failed container's termination message. */
+export function terminationFields(failure: ContainerFailure | undefined): TerminationFields {
+  if (!failure?.terminationMessage) return {};
+  const { terminationMessage, terminationMessageMayBeLog } = failure;
+  return { terminationMessage, ...(terminationMessageMayBeLog && { terminationMessageMayBeLog }) };
 }

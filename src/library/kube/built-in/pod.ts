@@ -49,6 +49,8 @@ export interface PodContainer {
   image?: string;
   /** "Always" makes an init container a sidecar container. */
   restartPolicy?: string;
+  /** With "FallbackToLogsOnError", the termination message may be the end of the log. */
+  terminationMessagePolicy?: string;
   /** A cache has each limit as a string. `DraftOf` also takes numbers. */
   resources?: OtherFields & { limits?: Record<string, string> };
   /** Probes and hooks only show that they are set. */
@@ -113,6 +115,7 @@ const containerShape: Shape<PodContainer> = shape<PodContainer>({
   name: requiredString(1),
   image: string(2),
   restartPolicy: optionalString(24),
+  terminationMessagePolicy: string(20),
   resources: struct(8, limitsShape),
   livenessProbe: message(10, presenceShape),
   startupProbe: message(22, presenceShape),
