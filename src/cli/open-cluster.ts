@@ -1,5 +1,6 @@
 import { type Log, messageOf, noopLog, oneLine, systemClock } from "../library/base/index.ts";
 import { type Cluster, intercepted, loadClusterWithoutSecrets } from "../library/kube/index.ts";
+import { type ClusterWithClock, withClock } from "../cluster/sources/index.ts";
 import type { ClusterSettings, SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
@@ -13,7 +14,7 @@ const REQUESTS_LEVEL = 6;
 export async function openCluster(
   settings: ClusterSettings & Pick<SidecarSettings, "requestTimeoutMs">,
   terminal: Terminal,
-): Promise<Cluster> {
+): Promise<ClusterWithClock> {
   const print = (message: string, fields: object = {}): void => {
     const values = Object.entries(fields).map(([name, value]) => `${name}: ${oneLine(String(value))}`);
     warn(terminal, `${message} (${values.join(", ")})`);
@@ -30,9 +31,9 @@ export async function openCluster(
 }
 
 /** Loads the cluster that the flags select. Does not get its credentials yet. */
-export async function loadCommandCluster(settings: ClusterSettings, log: Log): Promise<Cluster> {
+export async function loadCommandCluster(settings: ClusterSettings, log: Log): Promise<ClusterWithClock> {
   const cluster = await loadClusterWithoutSecrets({ ...settings, overrides: settings, env: { log } });
-  return (settings.verbosity ?? 0) >= REQUESTS_LEVEL ? withRequestLog(cluster, log) : cluster;
+  return withClock((settings.verbosity ?? 0) >= REQUESTS_LEVEL ? withRequestLog(cluster, log) : cluster, systemClock);
 }
 
 /** Logs no headers and no bodies at any level, because they may contain tokens. */

@@ -87,6 +87,7 @@ async function fromCluster<A extends ReportBase>(
       const options: AskClusterOptions = {
         ...question.options,
         cluster,
+        env: { clock: cluster.clock },
         namespaces,
         selector: settings.selector,
         timeoutMs,

@@ -33,7 +33,8 @@ export async function watchCluster<A extends ReportBase>(
   const namespaces = await namespacesToWatch({ ...question, cluster, settings, timeoutMs, terminal, signal });
   const stop = signal ?? stopOnSignals();
   const scope = { cluster, namespaces, selector: settings.selector };
-  const monitor = new ClusterMonitor({ ...question.options, ...scope, version }, resolveEnv(), question.feature);
+  const env = resolveEnv({ clock: cluster.clock });
+  const monitor = new ClusterMonitor({ ...question.options, ...scope, version }, env, question.feature);
   const view = listingView(settings, namespaces);
   const printer = new ChangePrinter(terminal, settings);
   await monitor.runDuring(async () => {

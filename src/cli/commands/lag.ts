@@ -174,9 +174,9 @@ const DELAY_HISTORY_MS = 3_600_000;
 const CONFIRMED_AFTER_MS = 90_000;
 
 async function measure(settings: MonitorSettings, { terminal, signal }: Context): Promise<Measurement> {
-  const env = resolveEnv();
   const stop = signal ?? stopOnSignals();
   await using cluster = await openCluster(settings, terminal);
+  const env = resolveEnv({ clock: cluster.clock });
   // Fails early with an error that caches would retry forever.
   await new KubeClient({ transport: cluster.transport }).serverVersion(stop);
   const options = {

@@ -1,6 +1,6 @@
-import { systemClock, systemRandom, version } from "../../library/base/index.ts";
+import { systemRandom, version } from "../../library/base/index.ts";
 import { stopOnSignals } from "../../library/controller/index.ts";
-import { recordCluster } from "../../cluster/sources/index.ts";
+import { readTime, recordCluster } from "../../cluster/sources/index.ts";
 import { Discovery, KubeClient } from "../../library/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -34,6 +34,7 @@ export const command: Command<RecordSettings> = {
     if (path === undefined) throw new UsageError("--output is required", "set it to a new file");
     const stop = signal ?? stopOnSignals();
     await using cluster = await openCluster(settings, terminal);
+    await readTime(cluster, stop);
     const printed = new Set<string>();
     const once = (print: typeof warn) => (problem: string) => {
       if (!printed.has(problem)) print(terminal, problem);
@@ -50,7 +51,7 @@ export const command: Command<RecordSettings> = {
       profiles: settings.profiles,
       onProblem: once(warn),
       onNote: once(note),
-      env: { clock: systemClock, random: systemRandom },
+      env: { clock: cluster.clock, random: systemRandom },
     };
     await recordCluster(options, forMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(forMs)]));
     return EXIT.success;

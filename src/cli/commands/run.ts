@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import { version } from "../../library/base/index.ts";
 import { stopOnSignals } from "../../library/controller/index.ts";
 import { Sidecar } from "../../sidecar/index.ts";
+import { readTime } from "../../cluster/sources/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
@@ -15,9 +16,11 @@ export const command: Command<RunSettings & ConnectionSettings> = {
   examples: ["stalewatch run --kubeconfig ~/.kube/config --namespace shop"],
   openLog,
   async run(settings, { terminal, signal }) {
-    const env = { log: openLog(settings, terminal) };
+    const log = openLog(settings, terminal);
     const stop = signal ?? stopOnSignals();
-    await using cluster = await loadCommandCluster(settings, env.log);
+    await using cluster = await loadCommandCluster(settings, log);
+    // The saved state is compared with the time as soon as it's loaded.
+    await readTime(cluster, stop);
     const sidecar = new Sidecar({
       ...settings,
       ...settings.owners,
@@ -26,7 +29,7 @@ export const command: Command<RunSettings & ConnectionSettings> = {
       ownPod: cluster.source === "pod" ? { namespace: cluster.namespace, name: hostname() } : undefined,
       cluster,
       version,
-      env,
+      env: { log, clock: cluster.clock },
     });
     await sidecar.run({ signal: stop });
     return EXIT.success;

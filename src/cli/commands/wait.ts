@@ -204,7 +204,7 @@ async function inCluster(
   await using cluster = await openCluster(settings, terminal);
   const { requestTimeoutMs = 30_000 } = settings;
   const { names } = selection;
-  const context = { cluster, terminal, signal, env: resolveEnv() };
+  const context = { cluster, terminal, signal, env: resolveEnv({ clock: cluster.clock }) };
   const namespace = await selectedNamespace(selection, { fallback: cluster.namespace, requestTimeoutMs }, context);
   // A cache would retry a wrong address or a missing permission forever.
   await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });

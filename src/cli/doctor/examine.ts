@@ -36,6 +36,8 @@ import {
   optionalTypes,
   pluralOf,
   requiredTypes,
+  readTime,
+  withClock,
 } from "../../cluster/sources/index.ts";
 import {
   currentTargets,
@@ -116,7 +118,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorRes
   const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
   yield { check: "version", ...examineVersion(gitVersion) };
-  yield examineClock(await measureClockSkew(options));
+  yield await examineClock(options);
 
   const discovered = await new Discovery({ transport: cluster.transport, env: { clock } }).read(signal);
   if (discovered.failure !== undefined) throw discovered.failure as Error;
@@ -209,35 +211,14 @@ async function* examineProfiles(
   if (links) yield { check: "coverage", ok: true, ...links };
 }
 
-/** The Date header has whole seconds, so small differences mean nothing. */
-const MAX_SKEW_MS = 5_000;
-
-function examineClock(aheadMs: number | undefined): DoctorResult {
+async function examineClock({ cluster, clock, signal }: DoctorOptions): Promise<DoctorResult> {
   const check = "clock";
-  if (aheadMs === undefined) return skipped(check, "skipped: the API server does not report its time");
-  const skewMs = Math.abs(aheadMs);
-  if (skewMs < MAX_SKEW_MS) {
-    return { check, ok: true, message: `within ${Math.ceil((skewMs + 500) / 1_000)}s of the API server` };
-  }
-  const message = `${Math.round(skewMs / 1_000)}s ${aheadMs > 0 ? "behind" : "ahead of"} the API server`;
-  return { check, ok: false, message, remedy: "synchronize this machine's clock, or Job ages will be wrong" };
-}
-
-/** Returns how far the API server's clock is ahead, give or take half a second. */
-async function measureClockSkew({ cluster, clock, signal }: DoctorOptions): Promise<number | undefined> {
-  const sentAt = clock.now();
-  const headers = { accept: "application/json" };
-  const response = await cluster.transport.exchange({
-    method: "GET",
-    path: "/version",
-    headers,
-    pool: "requests",
-    signal,
-  });
-  const middle = (sentAt + clock.now()) / 2;
-  for await (const _ of response.body); // frees the connection
-  const date = Date.parse(response.headers["date"] ?? "");
-  return Number.isNaN(date) ? undefined : date + 500 - middle;
+  const timed = withClock(cluster, clock);
+  if (!(await readTime(timed, signal))) return skipped(check, "skipped: the API server does not report its time");
+  const aheadSeconds = Math.round((timed.clock.now() - clock.now()) / 1_000);
+  if (aheadSeconds === 0) return { check, ok: true, message: "agrees with the API server's" };
+  const skew = `${Math.abs(aheadSeconds)}s ${aheadSeconds > 0 ? "behind" : "ahead of"} the API server`;
+  return { check, ok: true, message: `${skew}, so Stalewatch uses the API server's time` };
 }
 
 async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<DoctorResult> {

@@ -53,3 +53,4 @@ export { linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
 export { cacheTransformOf } from "./watched/cached-pod.ts";
 export { noteMissingForCronJobs, noteMissingForJobs } from "./dump/missing-types.ts";
+export { type ClusterWithClock, readTime, withClock } from "./cluster-clock.ts";

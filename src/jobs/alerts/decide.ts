@@ -38,7 +38,7 @@ export interface AlertDeciderOptions {
   /** Returns when a finding began, wall time in milliseconds. */
   readonly sinceMsOf: (finding: Finding) => number;
   /** When this sidecar first started, wall time in milliseconds. */
-  readonly installedMs: number;
+  readonly installedAt: () => number;
 }
 
 /**
@@ -105,7 +105,8 @@ export class AlertDecider {
     raising: readonly Finding[],
     now: number,
   ): readonly WorkloadAlert[] {
-    const { workloads, sinceMsOf, installedMs } = this.#options;
+    const { workloads, sinceMsOf, installedAt } = this.#options;
+    const installedMs = installedAt();
     const record = workloads.get(key) ?? (raising.length > 0 ? workloads.set({ key, alerts: [] }) : undefined);
     if (!record) return [];
     const isReplacementActive = this.#isReplacementActive(record);

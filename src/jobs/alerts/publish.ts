@@ -30,26 +30,29 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
   const saved = savedStates?.earlierHistory;
   for (const record of saved?.workloads ?? []) workloads.set(record);
   for (const runs of saved?.runs ?? []) workloads.runsOf(runs.key).restore(runs);
-  // Round down, because API timestamps have whole seconds.
-  const installedMs = saved?.installedMs ?? Math.floor(env.clock.now() / 1_000) * 1_000;
-  env.meter
-    .gauge(installed)
-    .labels({})
-    .set(installedMs / 1_000);
+  let installedMs = saved?.installedMs ?? Number.POSITIVE_INFINITY;
+  // A clock that was ahead leaves a time in the future, and every problem until then would count as old. We round down,
+  // because API timestamps have whole seconds.
+  const installedAt = (): number => (installedMs = Math.min(installedMs, Math.floor(env.clock.now() / 1_000) * 1_000));
+  const gauge = env.meter.gauge(installed).labels({});
+  gauge.set(installedAt() / 1_000);
   savedStates?.followHistory(() => ({
-    installedMs,
+    installedMs: installedAt(),
     workloads: workloads.all().filter(({ alerts, latest, inherited }) => alerts.length > 0 || latest || inherited),
     runs: workloads.allRuns(),
   }));
   const sinceMsOf = findings.sinceMsOf.bind(findings);
-  const decider = new AlertDecider({ workloads, findJob, sinceMsOf, installedMs });
+  const decider = new AlertDecider({ workloads, findJob, sinceMsOf, installedAt });
   const series = new AlertSeries({ ...options, meter: env.meter });
   const current = (): readonly WorkloadAlert[] =>
     decider.decide(
       findings.filter(() => true, undefined),
       env.clock.now(),
     );
-  env.meter.onCollect(() => series.publish(current()), "job_alerts");
+  env.meter.onCollect(() => {
+    gauge.set(installedAt() / 1_000);
+    series.publish(current());
+  }, "job_alerts");
   publishRecentRuns(workloads, env);
   return current;
 }

@@ -43,10 +43,17 @@ export function workloadsIn(saved: unknown, now: number): readonly WorkloadRecor
     if (!isWorkload(entry)) throw new Error("it contains an invalid workload");
     return {
       ...entry,
-      alerts: restoreAlerts(entry.alerts, now),
-      latest: entry.latest && { ...entry.latest, seenMs: now },
+      alerts: restoreAlerts(entry.alerts, now).map((alert) => notAfter(now, alert)),
+      latest: entry.latest && { ...notAfter(now, entry.latest), seenMs: now },
+      ...(entry.inherited && { inherited: notAfter(now, entry.inherited) }),
+      ...(entry.lastSuccessMs !== undefined && { lastSuccessMs: Math.min(entry.lastSuccessMs, now) }),
     };
   });
+}
+
+/** Corrects a start in the future, which a clock that was ahead has left. */
+function notAfter<T extends { readonly sinceMs: number }>(now: number, observed: T): T {
+  return { ...observed, sinceMs: Math.min(observed.sinceMs, now) };
 }
 
 type SavedAlert = Omit<RaisedAlert, "cause" | "standIns"> & Partial<RaisedAlert>;

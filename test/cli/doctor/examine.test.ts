@@ -299,17 +299,16 @@ describe("stalewatch doctor", () => {
   });
 
   it.each([
-    [0, true, "within 1s of the API server"],
-    [-4_000, true, "within 5s of the API server"],
-    [-60_000, false, "61s behind the API server"],
-    [60_000, false, "60s ahead of the API server"],
-  ])("compares clocks that differ by %i ms", async (offMs, ok, message) => {
+    [0, /^agrees/],
+    [-4_000, /^agrees/],
+    [-60_000, /^6[01]s behind the API server, so Stalewatch uses/],
+    [60_000, /^(59|60)s ahead of the API server, so Stalewatch uses/],
+  ])("compares clocks that differ by %i ms", async (offMs, message) => {
     const serverTime = Date.UTC(2026, 0, 2, 3, 4, 5);
     const clock: Clock = { ...systemClock, now: () => serverTime + offMs };
     const transport = withHeaders(cluster.transport(), {}, { date: new Date(serverTime).toUTCString() });
     const clockDiagnosis = await diagnosis("clock", { clock, cluster: { server: "https://kube.example", transport } });
-    expect(clockDiagnosis).toMatchObject({ ok, message });
-    expect(clockDiagnosis?.remedy === undefined).toBe(ok);
+    expect(clockDiagnosis).toMatchObject({ ok: true, message: expect.stringMatching(message) as string });
   });
 
   it("reads each target once and checks that it exports the versions of its caches", async () => {

@@ -15,7 +15,12 @@ it.each<[string, Partial<Finding>, object, boolean]>([
   ["a warning about an owner", { check: "run-overdue", object: CRONJOB }, { name: JOB_ALERTS.ownerStuck }, false],
 ])("%s has its alert, which the workload's record keeps only for runs", (_, fields, alert, isKept) => {
   const workloads = new WorkloadRecords();
-  const decider = new AlertDecider({ workloads, findJob: () => undefined, sinceMsOf: () => at(0), installedMs: 0 });
+  const decider = new AlertDecider({
+    workloads,
+    findJob: () => undefined,
+    sinceMsOf: () => at(0),
+    installedAt: () => 0,
+  });
   const finding: Finding = { ...stuck, severity: "warning", cause: "", ...fields };
   expect(decider.decide([finding], NOW)).toMatchObject([alert]);
   expect(workloads.all().some(({ alerts }) => alerts.length > 0)).toBe(isKept);

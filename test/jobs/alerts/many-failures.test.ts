@@ -23,7 +23,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
   const decider = new AlertDecider({
     workloads: findings.workloads,
     findJob: () => null,
-    installedMs: 0,
+    installedAt: () => 0,
     sinceMsOf: (one) => findings.sinceMsOf(one),
   });
   const heaps: number[] = [];

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
+import { workloadsIn } from "../../../src/jobs/evaluation/saved-workloads.ts";
 import { captfOwners } from "../../../src/cluster/objects/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -209,6 +210,18 @@ describe("the file with saved ages", () => {
     await (await start()).stop();
     expect(saved()).toEqual({ version: 1, installedMs, states: [] });
     expect(readdirSync(dir)).toEqual(["observed-states.json"]);
+  });
+
+  it("has its times corrected if a wrong clock left them in the future", async () => {
+    const [now, future] = [cluster.clock.now(), cluster.clock.now() + 120 * MINUTE];
+    writeFileSync(path(), JSON.stringify({ version: 1, states: [], installedMs: future }));
+    await (await start()).stop();
+    expect(saved()).toMatchObject({ installedMs: now });
+    const trouble = { job: "export-1", uid: "uid-1", check: "job-failed", sinceMs: future };
+    const alert = { name: "StalewatchJobFailed", check: "job-failed", sinceMs: future, message: "failed" };
+    expect(workloadsIn([{ key: "a", alerts: [alert], latest: trouble, lastSuccessMs: future }], now)).toMatchObject([
+      { alerts: [{ sinceMs: now }], latest: { sinceMs: now }, lastSuccessMs: now },
+    ]);
   });
 
   it("contains at most 20,000 states", async () => {

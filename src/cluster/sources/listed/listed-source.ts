@@ -50,7 +50,6 @@ export interface ListedOptions extends Partial<OwnerOptions>, DigestFilter {
 export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly namespaces: readonly string[];
   readonly isOnce = true;
-  readonly startedAt: number;
   readonly digests: WatchedDigests;
   readonly ownerRules: OwnerRules[];
   readonly client: KubeClient;
@@ -59,6 +58,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly #discovery: Discovery;
   readonly #discovered: ListedDiscovered;
   readonly #notes: string[] = [];
+  readonly #startedAtMonotonic: number;
   #leases: KnownLeases | undefined;
 
   constructor(options: ListedOptions) {
@@ -67,13 +67,18 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     const env = (this.env = resolveEnv(options.env));
     this.#options = options;
     this.namespaces = namespaces;
-    this.startedAt = env.clock.now();
+    this.#startedAtMonotonic = env.clock.monotonic();
     this.ownerRules = [...ownerRules];
     this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
     followScheduleWrites(this.client);
     this.#discovery = new Discovery({ transport: cluster.transport, env, userAgent });
     const discovered = (this.#discovered = new ListedDiscovered({ ...options, client: this.client, clock: env.clock }));
     this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, discovered, env });
+  }
+
+  /** Counted back from the present, because the clock only has the cluster's time after the first response. */
+  get startedAt(): number {
+    return this.now() - Math.round(this.env.clock.monotonic() - this.#startedAtMonotonic);
   }
 
   now(): number {
