@@ -5,7 +5,7 @@
 // if the system doesn't allow that.
 import { existsSync } from "node:fs";
 import { StalewatchError } from "../../library/base/index.ts";
-import { findUnshare } from "./install/pod-root.ts";
+import { findUnshare } from "./unshare.ts";
 import { type EnvVars, SERVICE_ACCOUNT } from "./variables.ts";
 
 const HIDE = 'mount --no-mtab -t tmpfs none "$0" && exec "$@"';

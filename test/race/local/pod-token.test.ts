@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { findUnshare } from "../../../src/race/local/install/pod-root.ts";
+import { findUnshare } from "../../../src/race/local/unshare.ts";
 import { hidingPodToken } from "../../../src/race/local/pod-token.ts";
 import { TemporaryFiles } from "../../library/kube/temporary-files.ts";
 

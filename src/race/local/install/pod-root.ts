@@ -4,31 +4,17 @@
 // folder, bind-mount the rest of the machine's files around them, and make that folder the program's root in a mount
 // namespace. The machine's own /tmp is untouched. The mounts end with the namespace, and the files with the scratch
 // folder.
-import { spawnSync } from "node:child_process";
 import fs from "node:fs";
-import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileProblem } from "../../../library/base/index.ts";
 import type { Scratch } from "../scratch.ts";
-import type { EnvVars } from "../variables.ts";
 import { listFolder } from "./needed-paths.ts";
 import { badInstallation } from "./objects.ts";
 
-/** Tried in this order. Root doesn't need a user namespace, and would lose access to other users' files in one. */
-const WAYS_TO_UNSHARE: readonly (readonly string[])[] = [
-  ["unshare", "--mount"],
-  ["unshare", "--mount", "--map-root-user"],
-];
 /** Mount errors are ignored, because one of the machine's files may have disappeared by now. */
 const ENTER = 'mount --no-mtab --all --fstab "$0" 2>/dev/null; exec unshare "$@"';
 /** Where the program can still reach the machine's files that one of the pod's folders hides. */
 const MACHINE = "/stalewatch-machine";
-
-/** Returns the words that run a command in a mount namespace of its own, or undefined if the system does not allow that. */
-export function findUnshare(env: EnvVars): readonly string[] | undefined {
-  const probe = ["sh", "-c", 'mount --no-mtab --rbind "$0" "$0" && unshare --root=/ --wd=/ true', tmpdir()];
-  return WAYS_TO_UNSHARE.find(([name = "", ...flags]) => spawnSync(name, [...flags, ...probe], { env }).status === 0);
-}
 
 export class PodRoot {
   readonly #scratch: Scratch;

@@ -22,7 +22,7 @@ import type { EnvVars } from "../variables.ts";
 import type { Installation } from "./installation.ts";
 import { launchAsContainer } from "./launch.ts";
 import { badInstallation, readName, namespaceOf } from "./objects.ts";
-import { findUnshare } from "./pod-root.ts";
+import { findUnshare } from "../unshare.ts";
 import { isConverted, MUTATING, WebhookCalls, type WebhookFinding } from "./webhook-calls.ts";
 import { webhooksIn } from "./webhooks.ts";
 

@@ -5,7 +5,7 @@ import { JsonItems } from "../../../../src/library/kube/wire/json-items.ts";
 
 const parsed = ({ bytes, start, end }: Span): unknown => JSON.parse(bytes.toString("utf8", start, end));
 
-test("finds the same items as JSON.parse, wherever the chunks end", () => {
+test("finds the same items as JSON.parse, wherever the chunks end", async () => {
   const tricky = fc.string({ unit: fc.constantFrom('"', "\\", ",", "[", "]", "{", "}", "ü", '"items":[') });
   const value = fc.oneof(fc.jsonValue(), tricky, fc.dictionary(tricky, fc.record({ items: fc.array(tricky) })));
   const property = fc.property(
@@ -27,7 +27,7 @@ test("finds the same items as JSON.parse, wherever the chunks end", () => {
       expect(JSON.stringify(parsed(splitter.envelope()))).toBe(JSON.stringify({ ...list, items: [] }));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test("hands over an item before the rest of the page has arrived", () => {

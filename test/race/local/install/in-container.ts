@@ -1,7 +1,7 @@
 // Usage: node in-container.ts JSON. Runs a command as `--install` does, from this working folder, and maybe as another user.
 import { spawnSync } from "node:child_process";
 import { launchAsContainer } from "../../../../src/race/local/install/launch.ts";
-import { findUnshare } from "../../../../src/race/local/install/pod-root.ts";
+import { findUnshare } from "../../../../src/race/local/unshare.ts";
 import { chooseWorkload } from "../../../../src/race/local/install/workload.ts";
 import { Scratch } from "../../../../src/race/local/scratch.ts";
 

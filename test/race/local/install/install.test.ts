@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { readInstallation, readTrialFiles } from "../../../../src/race/local/index.ts";
-import { findUnshare } from "../../../../src/race/local/install/pod-root.ts";
+import { findUnshare } from "../../../../src/race/local/unshare.ts";
 import { startInstalled } from "../../../../src/race/local/install/start.ts";
 import { addressOf, localTarget, webhooksIn } from "../../../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../../../src/race/local/install/workload.ts";
