@@ -1,4 +1,4 @@
-import { messageOf, oneLine, similarName, stackOf, StalewatchError } from "../library/base/index.ts";
+import { messageOf, oneLine, similarName, stackOf, StalewatchError, type Verdict } from "../library/base/index.ts";
 
 /** Exit codes of all commands. */
 export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2; readonly found: 10 } = {
@@ -7,6 +7,12 @@ export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2
   usage: 2,
   /** With `--exit-code`, and for `wait`: something is stuck or stale. */
   found: 10,
+};
+
+export const EXIT_FOR: Readonly<Record<Verdict, number>> = {
+  problem: EXIT.found,
+  fine: EXIT.success,
+  unknown: EXIT.failure,
 };
 
 /** The user has to change the command line, a variable or a file. */

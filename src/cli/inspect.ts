@@ -1,12 +1,13 @@
 // Decides what `controllers` reads beyond the API, and says what it could not read.
 import type { InspectOptions } from "../reports/index.ts";
 import { type ControllersReport, type ProgramMetrics, readProgramMetrics } from "../controllers/index.ts";
-import { WHY_NO_LOG } from "../cluster/findings/index.ts";
+import { type NoLog, WHY_NO_LOG } from "../cluster/findings/index.ts";
 import { messageOf, oneLine, pluralize, StalewatchError } from "../library/base/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { UsageError } from "./errors.ts";
+import { DEFAULT_REQUEST_TIMEOUT_MS } from "./flags/common.ts";
 import type { PrometheusSettings } from "./flags/prometheus.ts";
-import { type LogSettings, logsTimeoutOf, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
+import { type LogSettings, checkLogFlags, MAX_PRINTED_LOGS } from "./logs.ts";
 import { selectControllers } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
@@ -23,12 +24,14 @@ export function inspectOptionsOf(
   context: Context,
 ): InspectOptions {
   const { logs, prometheus } = settings;
+  checkLogFlags(settings);
   const other = otherSourceOf(settings);
   if (other === "--watch" && logs) throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
   // Not an error, because --prometheus may come from an environment variable that is meant for another command.
   if (other !== undefined && prometheus !== undefined) note(context.terminal, `metrics are not read with ${other}`);
   return {
-    logTimeoutMs: wantsLogs(settings, context.terminal) ? logsTimeoutOf(settings) : undefined,
+    // A log can decide the result, so it's read even where its text isn't shown.
+    logTimeoutMs: settings.noLogs ? undefined : (settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS),
     readMetrics: prometheus === undefined ? undefined : () => readMetrics({ ...settings, prometheus }, context),
     named:
       name === undefined ? undefined : (report) => selectControllers(report, name).controllers.map((one) => one.name),
@@ -43,7 +46,7 @@ function otherSourceOf({ sidecar, files, watch }: InspectSettings): string | und
 
 async function readMetrics(
   settings: InspectSettings & { readonly prometheus: string },
-  { terminal, signal }: Context,
+  { signal }: Context,
 ): Promise<ProgramMetrics | string> {
   const { connectPrometheus } = await import("./clients/prometheus.ts");
   const requestTimeoutMs = settings.requestTimeoutMs ?? METRICS_TIMEOUT_MS;
@@ -52,26 +55,37 @@ async function readMetrics(
     return await readProgramMetrics((promql) => connection.query(promql), settings.prometheusSelector);
   } catch (error) {
     if (!(error instanceof StalewatchError)) throw error;
-    note(terminal, `metrics were not read: ${messageOf(error)}`);
     return messageOf(error);
   }
 }
 
-/**
- * Trims the logs for display, and prints one note per reason why logs weren't read. A log keeps its last lines only if
- * `hasLines` is set, and its row has a finding or a quoted line, or is `named`.
- */
+/** Prints one note per reason why logs weren't read. */
+export function noteLogsNotRead(
+  { controllers }: ControllersReport,
+  terminal: Terminal,
+  isNoted: (why: NoLog) => boolean = () => true,
+): void {
+  for (const [noLog, [first, ...others]] of Map.groupBy(controllers, (controller) => controller.noLog)) {
+    const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
+    if (noLog !== undefined && first && isNoted(noLog))
+      note(terminal, oneLine(`no log for controller ${first.name}${more}: ${WHY_NO_LOG[noLog]}`));
+  }
+}
+
+/** Removes the text of logs, but not the findings that they've led to. */
+export function hidingLogs(report: ControllersReport): ControllersReport {
+  const controllers = report.controllers.map(({ log, ...row }) =>
+    log?.line && row.finding ? { ...row, why: row.finding.message } : row,
+  );
+  return { ...report, controllers };
+}
+
+/** Trims the logs for display. A log keeps its last lines only if `hasLines` is set, and its row has a finding or a quoted line, or is `named`. */
 export function showingLogs(
   report: ControllersReport,
   hasLines: boolean,
-  terminal: Terminal,
   named: readonly string[] = [],
 ): ControllersReport {
-  for (const [noLog, [first, ...others]] of Map.groupBy(report.controllers, (controller) => controller.noLog)) {
-    const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
-    if (noLog !== undefined && first)
-      note(terminal, oneLine(`no log for controller ${first.name}${more}: ${WHY_NO_LOG[noLog]}`));
-  }
   const notable = report.controllers.filter(
     ({ name, log, finding }) => log && (finding !== null || log.line !== undefined || named.includes(name)),
   );

@@ -1,11 +1,11 @@
-import { oneLine, pluralize } from "../library/base/index.ts";
+import { type Evidence, oneLine, pluralize, type Verdict, verdictOf } from "../library/base/index.ts";
 import { NEVER_READS_SECRETS } from "../library/kube/index.ts";
 import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../library/status/index.ts";
 import { isMeasured, type TargetView } from "../lag/targets/index.ts";
 
-// Sums up the result of `stalewatch lag`. The summary line and the exit code share one outcome, so they can't disagree.
+// Sums up the result of `stalewatch lag`. The summary line and the exit code share one conclusion, so they can't disagree.
 //
-// One stale cache makes the outcome `stale`. An all-clear takes more: if a target is down, for example, the outcome is
+// One stale cache is a problem. An all-clear takes more: if a target is down, for example, the conclusion is
 // `unknown` even though every cache that we did measure is fresh.
 
 export interface Measurement {
@@ -15,8 +15,6 @@ export interface Measurement {
   /** Whether a Manager has responded instead of a sidecar, so that the target "self" is the user's controller. */
   readonly isManager?: boolean;
 }
-
-export type Outcome = "stale" | "unknown" | "fine";
 
 /** The most urgent state first. */
 export const STATES: readonly CacheView["state"][] = [
@@ -49,17 +47,24 @@ export function isUnknown(cache: CacheView): boolean {
   return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
 }
 
-export function outcomeOf({ report: { caches, outage }, targets }: Measurement): Outcome {
-  if (caches.some(isStale)) return "stale";
-  const unknown = caches.filter(isUnknown);
+export function lagEvidence({ report: { caches, outage }, targets }: Measurement): Evidence {
   // Our own unknown caches say nothing about a target, so they block an all-clear only if no cache is healthy.
-  const mayBeStale = unknown.some(({ target }) => target !== "self") || (unknown.length > 0 && !caches.some(isHealthy));
+  const unknown = caches.filter((cache) => isUnknown(cache) && (cache.target !== "self" || !caches.some(isHealthy)));
   const measurable = caches.filter((cache) => !isUnmeasurable(cache));
-  const isCovered = targets?.every((target) => isMeasured(target, targets, measurable));
-  return mayBeStale || outage || !isCovered ? "unknown" : "fine";
+  const unmeasured = targets?.filter((target) => !isMeasured(target, targets, measurable));
+  return {
+    hasProblem: caches.some(isStale),
+    unknowns: [
+      ...(outage ? [outage.message] : []),
+      ...(unknown.length > 0 ? [`the state of ${pluralize(unknown.length, "cache")} is unknown`] : []),
+      ...(unmeasured?.map(({ name }) => oneLine(`target ${name} is not measured`)) ?? [
+        "the sidecar did not list its targets",
+      ]),
+    ],
+  };
 }
 
-/** Returns each limit of the measurement that does not change the outcome, once. */
+/** Returns each limit of the measurement that does not change the conclusion, once. */
 export function notesAbout({ report: { caches }, isManager }: Measurement): readonly string[] {
   const unmeasurable = caches.filter(isUnmeasurable);
   const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
@@ -86,16 +91,16 @@ export function summaryOf(measurement: Measurement): string {
     .map(({ name }) => name) ?? ["the sidecar's targets"];
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
-    `${chooseHeadline(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
+    `${chooseHeadline(verdictOf(lagEvidence(measurement)), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
     ...(covered.length > 0 && !report.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;
 }
 
-function chooseHeadline(outcome: Outcome, caches: readonly CacheView[]): string {
-  if (outcome === "unknown") return "Cannot determine whether caches are stale";
-  if (outcome === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
+function chooseHeadline(conclusion: Verdict, caches: readonly CacheView[]): string {
+  if (conclusion === "unknown") return "Cannot determine whether caches are stale";
+  if (conclusion === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
   const { length: stale } = caches.filter(isStale);
   return `${stale} of ${pluralize(caches.length, "cache")} ${stale === 1 ? "is" : "are"} stale`;
 }

@@ -25,18 +25,23 @@ export interface LogSettings {
 export const logsFlags: Flags<LogSettings> = {
   logs: toggle(
     "--logs",
-    "read container logs. Show an excerpt that explains each problem, and the last 20 lines of up to 10 logs",
+    "show container logs: an excerpt that explains each problem, and the last 20 lines of up to 10 logs",
     {
       only: "flag",
-      defaultHelp: "excerpts if a table is printed to a terminal, otherwise no logs",
+      defaultHelp: "excerpts if a table is printed to a terminal, otherwise nothing",
     },
   ),
-  noLogs: toggle("--no-logs", "skip container logs, even on a terminal", { only: "flag" }),
+  noLogs: toggle("--no-logs", "do not read any container logs", { only: "flag" }),
 };
 
-/** A log may hold secrets, so it reaches a pipe or a file only on request. */
-export function wantsLogs({ logs, noLogs, output }: LogSettings & ListingSettings, terminal: Terminal): boolean {
+export function checkLogFlags({ logs, noLogs }: LogSettings): void {
   if (logs && noLogs) throw new UsageError("--logs cannot be used with --no-logs", "remove one");
+}
+
+/** Whether to show the text of logs. It may hold secrets, so it reaches a pipe or a file only on request. */
+export function wantsLogs(settings: LogSettings & ListingSettings, terminal: Terminal): boolean {
+  checkLogFlags(settings);
+  const { logs, noLogs, output } = settings;
   const isTable = output === "table" || output === "wide";
   return logs ?? (!noLogs && isTable && terminal.isOutputTerminal === true);
 }

@@ -4,9 +4,9 @@
 // failing, we show `shop`, with a note. We never do that after an explicit -n or -A, and the report is marked, so that
 // a script doesn't mistake it for an all-clear for the cluster.
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../library/base/index.ts";
-import { apiTimeout } from "../cluster/sources/index.ts";
+import { apiTimeout, type ReportBase } from "../cluster/sources/index.ts";
 import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../library/kube/index.ts";
-import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
+import { namespacesOf, type ScopeSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
 
 export interface ScopeOptions {
@@ -63,9 +63,15 @@ export async function inAllowedNamespaces<A>(
   }
 }
 
-/** Whether the report covers less than the user has asked for. A script must not take it for an all-clear. */
-export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, settings: SidecarSettings & ScopeSettings): boolean {
-  return namespaces !== undefined && settings.sidecar === undefined && namespacesOf(settings).length === 0;
+/** Adds the other namespaces to `unread` after a fallback, because the user has asked about all of them. */
+export function withOtherNamespaces<A extends ReportBase>(report: A, settings: ScopeSettings): A {
+  const [own] = isChosen(settings) ? [] : (report.namespaces ?? []);
+  if (own === undefined) return report;
+  const message = `the other namespaces were not checked: to ask only about ${own}, add -n ${own}`;
+  return {
+    ...report,
+    unread: [...report.unread, { what: "other namespaces", namespace: null, required: true, message }],
+  };
 }
 
 /** Lists at most one object. Rejects like the list, and with `EVALUATION_TIMEOUT`. */

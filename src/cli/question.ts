@@ -1,3 +1,4 @@
+import type { Evidence } from "../library/base/index.ts";
 import type { Resource } from "../library/kube/index.ts";
 import type { Reports, AskClusterOptions, Feature, FeatureOptions, FilesOptions } from "../reports/index.ts";
 import type { LogSource } from "../cluster/logs/index.ts";
@@ -14,7 +15,7 @@ export type QuestionSettings = ClusterSettings &
   SelectorSettings &
   ListingSettings &
   WatchSettings &
-  FileSettings;
+  FileSettings & { readonly exitCode: boolean };
 
 /** What `jobs`, `cronjobs` or `controllers` asks of any source, and how it shows the report. */
 export interface Question<A extends ReportBase> {
@@ -23,6 +24,8 @@ export interface Question<A extends ReportBase> {
   readonly types: readonly Resource[];
   /** A report without some of the types is still useful. */
   readonly isPartial?: boolean;
+  /** The user has named an object, so namespaces that they may not read are no gap once it's found. */
+  readonly isAboutOneObject?: boolean;
   readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod"> &
     Pick<AskClusterOptions, "lookups" | "inspect">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
@@ -33,9 +36,9 @@ export interface Question<A extends ReportBase> {
   complete?(report: A, logs: LogSource | undefined): Promise<A>;
   /** Throws if the report makes the question pointless. */
   check?(report: A, namespaces: readonly string[]): void;
-  /** Keeps the part that the user has named. `check` gets the whole report. */
+  /** Keeps the part that the user has named, and adds what that part lacks. `check` gets the whole report. */
   select?(report: A): A;
   listing(report: A, view: ListingView): Listing;
-  /** Defaults to success. */
-  exitCode?(report: A): number;
+  /** What the selected report shows, and what it leaves open. */
+  evidence(report: A): Evidence;
 }

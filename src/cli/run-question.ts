@@ -1,16 +1,16 @@
 // The flow that `jobs`, `cronjobs` and `controllers` share. Each command describes itself as a Question, and this file
 // gets the report from a sidecar, from files or from the cluster, prints it, and returns the exit code.
-import { omitUndefined, systemClock, version } from "../library/base/index.ts";
+import { concluded, omitUndefined, systemClock, version } from "../library/base/index.ts";
 import { fileReports, askCluster, type AskClusterOptions } from "../reports/index.ts";
 import type { ReportBase } from "../cluster/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
-import { EXIT, UsageError } from "./errors.ts";
+import { EXIT, EXIT_FOR, UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, namespacesOf } from "./flags/common.ts";
 import { checkWatch } from "./flags/selection.ts";
 import { ListProgress } from "./list-progress.ts";
 import { listingView, printListing } from "./listing.ts";
 import { openCluster } from "./open-cluster.ts";
-import { inAllowedNamespaces } from "./own-namespace.ts";
+import { inAllowedNamespaces, withOtherNamespaces } from "./own-namespace.ts";
 import type { Question, QuestionSettings } from "./question.ts";
 import { progressOf, renderTime } from "./read-files.ts";
 import { note, showProgress, warn } from "./terminal.ts";
@@ -30,14 +30,15 @@ export async function runQuestion<A extends ReportBase>(
     return await watchCluster(question, settings, context);
   }
   const whole = await buildReport(question, settings, context);
-  const report = question.select?.(whole) ?? whole;
+  const part = question.select?.(whole) ?? whole;
+  const report = concluded(part, question.evidence(part));
   const selected = namespacesOf(settings);
   const namespaces = selected.length > 0 ? selected : (report.namespaces ?? []);
   printRemarks(terminal, report);
   question.check?.(whole, namespaces);
   const listing = question.listing(report, listingView(settings, namespaces));
   await printListing(terminal, settings, { report, listing, footer: renderTime(report) });
-  return question.exitCode?.(report) ?? EXIT.success;
+  return settings.exitCode ? EXIT_FOR[report.conclusion] : EXIT.success;
 }
 
 async function buildReport<A extends ReportBase>(
@@ -104,5 +105,6 @@ async function fromCluster<A extends ReportBase>(
       return await askCluster(question.feature, options, (reports) => question.ask(reports, []));
     },
   );
-  return (await question.complete?.(report, cluster.transport)) ?? report;
+  const whole = question.isAboutOneObject ? report : withOtherNamespaces(report, settings);
+  return (await question.complete?.(whole, cluster.transport)) ?? whole;
 }

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ControllersReport, type ControllerView, CONTROLLER_STATUSES, hasProblem } from "../controllers/index.ts";
 import { messageOf, omitUndefined, StalewatchError } from "../library/base/index.ts";
-import { showingLogs } from "./inspect.ts";
+import { hidingLogs, noteLogsNotRead, showingLogs } from "./inspect.ts";
 import { type LogSettings, wantsLogs } from "./logs.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
@@ -17,8 +17,11 @@ export async function withLogsOfUser(
   settings: QuestionSettings & LogSettings,
   terminal: Terminal,
 ): Promise<ControllersReport> {
-  if (!wantsLogs(settings, terminal)) return { ...report, controllers: report.controllers.map(withoutLog) };
-  if (!settings.logs || !report.controllers.some(lacksLog)) return showingLogs(report, false, terminal);
+  if (!wantsLogs(settings, terminal)) return hidingLogs(report);
+  if (!settings.logs || !report.controllers.some(lacksLog)) {
+    noteLogsNotRead(report, terminal);
+    return showingLogs(report, false);
+  }
   note(terminal, "the sidecar has not read all logs: fetching them with your current kubeconfig context");
   try {
     const { controllers: own } = await askCluster();
@@ -33,11 +36,6 @@ export async function withLogsOfUser(
 
 function lacksLog({ workload, log }: ControllerView): boolean {
   return Boolean(workload) && log === undefined;
-}
-
-function withoutLog(row: ControllerView): ControllerView {
-  const { log, ...rest } = row;
-  return log?.line && row.finding ? { ...rest, why: row.finding.message } : rest;
 }
 
 /**

@@ -3,7 +3,7 @@
 // Once the caches have settled, we build a report from them twice a second, and ChangePrinter prints what changed. A
 // report that has just become incomplete is skipped once, because a newly stuck Job briefly waits for its Events, and
 // that isn't worth a warning.
-import { pause, resolveEnv, systemClock, version } from "../library/base/index.ts";
+import { concluded, pause, resolveEnv, systemClock, version } from "../library/base/index.ts";
 import { stopOnSignals } from "../library/controller/index.ts";
 import { KubeClient } from "../library/kube/index.ts";
 import { ClusterMonitor } from "../sidecar/index.ts";
@@ -47,7 +47,8 @@ export async function watchCluster<A extends ReportBase>(
     let wasComplete = false;
     do {
       const whole = question.ask(monitor.features, []);
-      const report = question.select?.(whole) ?? whole;
+      const part = question.select?.(whole) ?? whole;
+      const report = concluded(part, question.evidence(part));
       const isComplete = !mayHideFindings(report.unread);
       // Skip the first incomplete report, in case the gap closes by the next one.
       if (isComplete || !wasComplete) await printer.print(report, question.listing(report, view));

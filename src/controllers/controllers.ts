@@ -124,7 +124,12 @@ export class Controllers {
       ...this.#views(context),
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
-    const unread = [...source.digests.unread(), ...unreadJobs, ...unreadLeases(source.leases(), views)];
+    const unread = [
+      ...source.digests.unread(),
+      ...unreadJobs,
+      ...unreadLeases(source.leases(), views),
+      ...unreadMetrics(context),
+    ];
     const { checked, unchecked } = checkedTypes(
       this.followed.all(),
       context.unchecked,
@@ -217,4 +222,12 @@ function unreadLeases({ problem }: KnownLeases, views: readonly ControllerView[]
   const required = views.some(({ finding }) => finding?.cause === "not-installed");
   const message = `cannot determine which controllers have a leader: ${problem}`;
   return [{ what: pluralOf(resources.leases), namespace: null, required, message }];
+}
+
+/** The user has asked for the metrics, and only they can show a stuck worker. */
+function unreadMetrics({ inspection }: QueryContext): readonly Unread[] {
+  if (typeof inspection?.metrics !== "string") return [];
+  return [
+    { what: "metrics", namespace: null, required: true, message: `metrics were not read: ${inspection.metrics}` },
+  ];
 }

@@ -20,7 +20,7 @@ export { withShownName } from "./shown-name.ts";
 export { quoteOfLog, ruledOutLines } from "./page/stopped.ts";
 export { publishControllers } from "./publish.ts";
 export { FollowedObjects } from "./followed/followed-objects.ts";
-export { splitType, type TypeCoverage, typeCoverage } from "./type-coverage.ts";
+export { isCustomType, splitType, type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 export { LOOP_WINDOW_MS } from "./followed/write-loops.ts";
 export { CommandInputs } from "./causes/command-inputs.ts";
 export { type ProgramMetrics, readProgramMetrics } from "./causes/program-metrics.ts";

@@ -64,7 +64,7 @@ type CoveredTypes = Pick<ControllersReport, "checked" | "unchecked"> & {
 
 export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTypes): TypeCoverage {
   const byReason = Map.groupBy(unchecked, ({ type, reason }): string => {
-    return reason === "forbidden" && !isCustom(type) ? "forbidden-built-in" : reason;
+    return reason === "forbidden" && !isCustomType(type) ? "forbidden-built-in" : reason;
   });
   const wordings = new Map(Object.entries(REASONS));
   // A newer sidecar may send reasons that this version doesn't know.
@@ -91,14 +91,14 @@ export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTy
 
 function chooseCaveat(checked: readonly string[], forbidden: readonly Unchecked[]): Pick<TypeCoverage, "caveat"> {
   const missing = forbidden.length;
-  const all = missing + checked.filter(isCustom).length;
+  const all = missing + checked.filter(isCustomType).length;
   if (missing <= all / 2) return {};
   return {
     caveat: `Operators are not checked: ${missing} of ${pluralize(all, "custom type")} cannot be read with these permissions`,
   };
 }
 
-function isCustom(type: string): boolean {
+export function isCustomType(type: string): boolean {
   return !isOfKubernetes(splitType(type).group);
 }
 

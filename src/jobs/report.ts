@@ -13,6 +13,8 @@ export interface JobsReport extends ReportBase, JobCounts {
   readonly young?: Readonly<Record<string, number>>;
   /** The oldest 20 pending findings, with or without `?all`. Missing if there is none. */
   readonly youngProblems?: readonly PendingProblem[];
+  /** The pending findings that have passed their threshold, but may have an innocent explanation. Missing if there is none. */
+  readonly undecided?: readonly PendingProblem[];
   /** Only from a sidecar: the Jobs without a finding whose evaluation waits for a lookup. Missing if there is none. */
   readonly evaluating?: readonly Pick<Finding["object"], "namespace" | "name" | "uid">[];
   /** Causes that several findings share, the most frequent first. */

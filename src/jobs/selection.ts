@@ -16,7 +16,7 @@ import {
 } from "../library/kube/index.ts";
 import { byAge, countJobs, countPending, type Finding, groupByCause, ObjectCounts } from "../cluster/findings/index.ts";
 import { type ReportBase, isInNamespaces, lookupTypes, type ObjectSource } from "../cluster/sources/index.ts";
-import type { JobsReport, JobsQuery } from "./report.ts";
+import type { JobsReport, PendingProblem, JobsQuery } from "./report.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { lastEventsOf } from "./last-events.ts";
@@ -25,7 +25,7 @@ import { cronJobViewOf, jobViewOf, podViewOf } from "./views.ts";
 
 type SelectedJobs = Omit<JobsReport, keyof ReportBase>;
 
-type MatchedObjects = Omit<SelectedJobs, "young" | "youngProblems" | "groups">;
+type MatchedObjects = Omit<SelectedJobs, "young" | "youngProblems" | "undecided" | "groups">;
 
 interface EvaluatedJobs {
   /** All findings, including pending ones. */
@@ -49,15 +49,25 @@ export function select(source: ObjectSource, evaluated: EvaluatedJobs, query: Jo
     .filter(({ state }) => state === "pending")
     .sort(byAge)
     .slice(0, MAX_PENDING)
-    .map(({ object, check, message }) => ({ object, check, message }));
+    .map(brief);
+  const undecided = findings.filter((finding) => isUndecided(finding, source.now())).map(brief);
   const lastEvents = isMissing({ ...selected, findings }) ? lastEventsOf(source, query) : [];
   return {
     ...selected,
     ...(lastEvents.length > 0 && { lastEvents }),
     findings: listed,
     ...(youngProblems.length > 0 && { young: pending, youngProblems }),
+    ...(undecided.length > 0 && { undecided }),
     groups: groupByCause(findings),
   };
+}
+
+function brief({ object, check, message }: Finding): PendingProblem {
+  return { object, check, message };
+}
+
+function isUndecided({ state, undecidedFrom = "", silencedUntil }: Finding, now: number): boolean {
+  return state === "pending" && silencedUntil === undefined && now >= Date.parse(undecidedFrom);
 }
 
 /** Whether the query had a name, and nothing has that name. */

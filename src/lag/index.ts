@@ -31,3 +31,4 @@ export { LAG_BUDGET_MS } from "../library/controller/index.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";
 export { followsReads, UNCONFIRMED } from "./follows-reads.ts";
+export { isWatchCacheBehind } from "./probe-watch-cache.ts";

@@ -5,7 +5,7 @@
 // one read can't reveal a write loop, so if an object was only just written, we watch it for a while.
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../library/base/index.ts";
 import { isFinishedJob, resources } from "../library/kube/index.ts";
-import { type FollowedObjects, CommandInputs, LOOP_WINDOW_MS } from "../controllers/index.ts";
+import { type FollowedObjects, CommandInputs, hasProblem, LOOP_WINDOW_MS } from "../controllers/index.ts";
 import { cronJobTypes } from "../jobs/cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../cluster/findings/index.ts";
 import {
@@ -72,6 +72,7 @@ export async function askCluster<A>(
       // If this fails, the findings are reported without their cause.
       await source
         .watchDigests()
+        .then(() => source.probeServer())
         .then(() => source.confirm())
         .catch(() => options.signal?.throwIfAborted());
     }
@@ -91,6 +92,8 @@ export async function askCluster<A>(
     });
     await source.confirm();
     const confirmedAt = clock.monotonic();
+    if (features.controllers({ namespaces: options.namespaces, limit: 0 }).controllers.some(hasProblem))
+      await source.probeServer();
     await inspect(source, features, inspection, logs, options);
     if (clock.monotonic() - confirmedAt > CONFIRMED_FOR_MS) await source.confirm();
   }
@@ -112,7 +115,8 @@ async function evaluateActiveRuns(
     });
   } catch (error) {
     options.signal?.throwIfAborted();
-    options.onWait?.(`cannot determine whether active runs are stuck: ${messageOf(error)}`);
+    const message = `cannot determine whether active runs are stuck: ${messageOf(error)}`;
+    source.unread().add({ what: pluralOf(resources.pods), namespace: null, required: true, message });
     return undefined;
   }
 }

@@ -11,3 +11,4 @@ export { askCluster, type AskClusterOptions } from "./cluster.ts";
 export { fileReports, type FilesOptions } from "./files.ts";
 export { readDumpOrRecording } from "./read-files.ts";
 export { DEFAULT_STEP_MS, type ReplayReport } from "./replay.ts";
+export { controllersEvidence, cronJobsEvidence, jobsEvidence } from "./evidence.ts";

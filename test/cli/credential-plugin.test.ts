@@ -6,7 +6,7 @@ import { fileOf } from "../cluster/sources/files.ts";
 /** Runs a command with a credential plugin that is a shell script. */
 function run(script: string, ...argv: string[]) {
   const exec = { command: "sh", args: ["-c", script] };
-  const kubeconfig = fileOf(kubeconfigText({ server: "http://127.0.0.1:1", user: { exec } }));
+  const kubeconfig = fileOf(kubeconfigText({ server: "https://127.0.0.1:1", user: { exec } }));
   return stalewatch(...argv, "--kubeconfig", kubeconfig);
 }
 

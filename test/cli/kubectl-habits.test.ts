@@ -68,6 +68,8 @@ async function inCluster(onlyIn?: string): Promise<string> {
       response.writeHead(403, { "content-type": "application/json" }).end(JSON.stringify(status));
       return;
     }
+    // The cluster's clock only backdates its objects.
+    response.setHeader("date", new Date().toUTCString());
     forward(cluster.url, request, response);
   });
   const config = kubeconfigText({

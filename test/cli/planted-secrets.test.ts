@@ -149,10 +149,13 @@ async function stage(): Promise<Stage> {
   cluster.register(widgets);
   plant(cluster);
   const requests: IncomingMessage[] = [];
-  const server = await serve((request, response) => {
-    requests.push(request);
-    forward(cluster.url, request, response);
-  });
+  const server = await serve(
+    (request, response) => {
+      requests.push(request);
+      forward(cluster.url, request, response);
+    },
+    { tls: true },
+  );
   const target = await serve((request, response) => {
     requests.push(request);
     const caches = ["jobs", "secrets"].map((resource) => {
@@ -164,7 +167,8 @@ async function stage(): Promise<Stage> {
 
   const config = parse(cluster.kubeconfig()) as { clusters: [{ cluster: object }]; users: [{ user: object }] };
   Object.assign(config.clusters[0].cluster, {
-    server: `http://user:secret-url-password@${new URL(server).host}?key=secret-url-query`,
+    "insecure-skip-tls-verify": true,
+    server: `https://user:secret-url-password@${new URL(server).host}?key=secret-url-query`,
   });
   const clientKey = Buffer.from("secret-client-key").toString("base64");
   Object.assign(config.users[0].user, { token: "secret-token", "client-key-data": clientKey });

@@ -167,6 +167,7 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
     thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
     // A rejection proves that the run was due.
     ...omitUndefined({ pendingUntilMs: rejection ? undefined : uncertainUntilMs, untilMs: skippedMs }),
+    ...undecidedFields(overdue),
     ...text,
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
@@ -175,6 +176,10 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
       ...zoneLines(facts, overdue.isZoneUncertain),
     ],
   };
+}
+
+function undecidedFields({ undecidedFromMs }: OverdueRun): Pick<RawFinding, "undecidedFrom"> {
+  return Number.isFinite(undecidedFromMs) ? { undecidedFrom: rfc3339(undecidedFromMs) } : {};
 }
 
 function isSkipped({ skippedMs }: OverdueRun, now: number): boolean {

@@ -58,12 +58,30 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     },
     async scrapedTargets(metric) {
       // Prometheus serves this from its own scrape loops. /targets would not do: Thanos collects it from other servers.
-      const response = parseJson((await send("targets/metadata", { metric })).text);
-      return isRecord(response) ? recordsIn(response["data"]).map(({ target }) => labelsOf(target)) : [];
+      const response = await send("targets/metadata", { metric });
+      // A store that scrapes nothing itself lacks the route.
+      if (response.status >= 400 && !NOT_IMPLEMENTED.has(response.status)) throw refusalOf(response);
+      const body = parseJson(response.text);
+      return isRecord(body) ? recordsIn(body["data"]).map(({ target }) => labelsOf(target)) : [];
     },
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
 }
+
+const NOT_IMPLEMENTED: ReadonlySet<number> = new Set([400, 404, 405, 501]);
+
+function refusalOf(response: QueryResponse): StalewatchError {
+  const { url, status } = response;
+  const remedy =
+    status === 403 ? `allow ${url.pathname} in the proxy or the role` : (chooseAccessRemedy(response) ?? TRY_AGAIN);
+  return new StalewatchError(
+    "PROMETHEUS_RESPONSE",
+    `${url.origin} did not list its targets (status ${status})`,
+    remedy,
+  );
+}
+
+const TRY_AGAIN = "check the server and any proxy in front of it, and try again";
 
 /** The delays add up to 15 s, which outlasts a per-second limit or the restart of a query frontend. */
 const RETRIES = 5;
@@ -130,14 +148,20 @@ function parseResult(response: QueryResponse, quote: (text: string) => string): 
         : "check its load; with tune, try a shorter --history",
     );
   }
-  if (status === 400 && /HTTP request (?:to an|was sent to) HTTPS/.test(text)) {
-    throw failure("uses TLS", "start --prometheus with https://");
-  }
+  throw failure(...describeOtherPage(response));
+}
+
+/** Returns the problem and its remedy, for a response that is neither a result nor an error of the query API. */
+function describeOtherPage({ status, text }: QueryResponse): readonly [string, string] {
+  if (status === 400 && /HTTP request (?:to an|was sent to) HTTPS/.test(text))
+    return ["uses TLS", "start --prometheus with https://"];
+  if (status === 200 && /^\s*(?:\{\s*"status"|$)/.test(text))
+    return ["returned an empty or incomplete result", TRY_AGAIN];
   const page = text.trimStart().startsWith("<") ? "a web page" : "no query result";
-  throw failure(
+  return [
     `answers with ${status >= 300 && status < 400 ? "a redirect" : page} (status ${status})`,
     "use the address of Prometheus itself, without /graph or /api/v1; if it requires a login, set --prometheus-token-file",
-  );
+  ];
 }
 
 /** Returns the problem and its remedy, if the status says more than the body does. */
@@ -151,7 +175,7 @@ function describeStatus({ url, status }: QueryResponse, hasMessage: boolean): re
     ];
   }
   if (status < 500 || hasMessage) return undefined;
-  return [`failed (status ${status})`, "check the server and any proxy in front of it, and try again"];
+  return [`failed (status ${status})`, TRY_AGAIN];
 }
 
 /**

@@ -1,10 +1,10 @@
 // The `controllers` command. It describes its question to ../run-question.ts, which answers it from the cluster, from
 // files or from a sidecar. A name selects from the finished report, and switches from the list to the detailed view.
-import { type ControllersReport, type ControllerView, hasProblem } from "../../controllers/index.ts";
+import type { ControllersReport } from "../../controllers/index.ts";
 import type { Profile } from "../../cluster/profiles/index.ts";
 import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { EXIT, UsageError } from "../errors.ts";
+import { UsageError } from "../errors.ts";
 import {
   type CheckSettings,
   clusterFlags,
@@ -18,13 +18,14 @@ import { toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
-import { inspectOptionsOf, showingLogs } from "../inspect.ts";
+import { hidingLogs, inspectOptionsOf, noteLogsNotRead, showingLogs } from "../inspect.ts";
 import { listingFlags } from "../listing.ts";
-import { type LogSettings, logsFlags, NO_LOGS_IN_FILES } from "../logs.ts";
+import { type LogSettings, logsFlags, NO_LOGS_IN_FILES, wantsLogs } from "../logs.ts";
 import { controllerNameOf, requireController, selectControllers } from "../named-controller.ts";
 import { controllerListing } from "../tables/controller.ts";
-import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
-import { isOnlyOwnNamespace } from "../own-namespace.ts";
+import { controllersListing } from "../tables/controllers.ts";
+import { isUnreadLog, unreadByName, unreadTypesAndLogs } from "../controller-gaps.ts";
+import { controllersEvidence } from "../../reports/index.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { withLogsOfUser } from "../sidecar-logs.ts";
 import { note } from "../terminal.ts";
@@ -35,7 +36,7 @@ import { runQuestion } from "../run-question.ts";
 type ControllersSettings = QuestionSettings &
   LogSettings &
   PrometheusSettings &
-  Omit<CheckSettings, "owners"> & { readonly profiles: readonly Profile[]; readonly exitCode: boolean };
+  Omit<CheckSettings, "owners"> & { readonly profiles: readonly Profile[] };
 
 /** The length of each list of objects, as in the API. */
 const LIMIT = 500;
@@ -94,15 +95,16 @@ export const command: Command<ControllersSettings> = {
       async complete(report, logs) {
         if (!logs && settings.logs) note(terminal, NO_LOGS_IN_FILES);
         const named = name === undefined ? [] : selectControllers(report, name).controllers.map((one) => one.name);
-        return showingLogs(report, settings.logs === true, terminal, named);
+        noteLogsNotRead(report, terminal, (why) => !isUnreadLog(why));
+        return wantsLogs(settings, terminal) ? showingLogs(report, settings.logs === true, named) : hidingLogs(report);
       },
       askSidecar: async (askCluster) =>
         await withLogsOfUser(await fromSidecar(settings, context), askCluster, settings, terminal),
       listing: (report, view) => controllersListing(report, view, terminal),
-      exitCode: (report) => (settings.exitCode ? chooseExitCode(report, settings, name) : EXIT.success),
+      select: (report) => select(report, name, settings),
+      evidence: controllersEvidence,
       ...(name !== undefined && {
         check: (report, namespaces) => requireController(report, name, namespaces),
-        select: (report) => selectControllers(report, name),
         listing: (report, view) => controllerListing(report, name, view, terminal),
       }),
     };
@@ -110,25 +112,15 @@ export const command: Command<ControllersSettings> = {
   },
 };
 
-function chooseExitCode(report: ControllersReport, settings: ControllersSettings, name: string | undefined): number {
-  if (report.controllers.some(hasProblem)) return EXIT.found;
-  // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
-  if (name !== undefined && (report.checked ?? report.controllers).length === 0) return EXIT.failure;
-  const hasNoMatch = settings.selector !== undefined && report.controllers.length === 0;
-  return hasNoMatch || isOnlyOwnNamespace(report, settings) || mayHideProblems(withoutUnchecked(report))
-    ? EXIT.failure
-    : EXIT.success;
-}
-
-/**
- * Drops the rows whose type is reported as unchecked. They're still printed, but their `unknown` status shouldn't fail
- * --exit-code.
- */
-function withoutUnchecked(report: ControllersReport): ControllersReport {
-  const reasons = new Map(report.unchecked.map(({ type, reason }) => [type, reason]));
-  const isUnchecked = ({ resources: own, waiting }: ControllerView): boolean =>
-    own.some((type) => reasons.get(type) === (waiting > 0 ? "no-times" : "unreadable"));
-  return { ...report, controllers: report.controllers.filter((row) => !isUnchecked(row)) };
+/** Keeps the controllers that the user has named, and adds what the question includes but the report doesn't cover. */
+function select(
+  whole: ControllersReport,
+  name: string | undefined,
+  { sidecar }: ControllersSettings,
+): ControllersReport {
+  const part = name === undefined ? whole : selectControllers(whole, name);
+  const report = { ...part, unread: [...part.unread, ...(sidecar === undefined ? unreadTypesAndLogs(part) : [])] };
+  return name === undefined ? report : { ...report, unread: [...report.unread, ...unreadByName(report, name)] };
 }
 
 async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ControllersReport> {

@@ -2,6 +2,8 @@ import { type CronJobsReport, cronJobTypes } from "../../jobs/cronjobs/index.ts"
 import type { Command, Context } from "./definition.ts";
 import { cronJobsListing } from "../tables/cronjobs.ts";
 import { clusterFlags, cronFlags, type CronSettings, namespacesOf, scopeFlags, sidecarFlags } from "../flags/common.ts";
+import { toggle } from "../flags/definition.ts";
+import { cronJobsEvidence } from "../../reports/index.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
 import { cronJobNameOf, notFound } from "../named-job.ts";
@@ -21,6 +23,11 @@ export const command: Command<CronJobsSettings> = {
     ...fileFlags,
     ...listingFlags,
     ...watchFlags,
+    exitCode: toggle(
+      "--exit-code",
+      "exit with 10 if a CronJob has failed, is stuck, has missed a run or has an invalid schedule. Otherwise exit " +
+        "with 1 if the result is incomplete",
+    ),
     ...cronFlags,
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "cron-time-zone", "kubeconfig", "context"]),
@@ -38,6 +45,7 @@ export const command: Command<CronJobsSettings> = {
     const question: Question<CronJobsReport> = {
       feature: "cronJobs",
       types: cronJobTypes,
+      isAboutOneObject: name !== undefined,
       options: { cronTimeZone },
       ask: (reports, namespaces) => reports.cronJobs({ namespaces, selector }),
       askSidecar: () => fromSidecar(settings, context),
@@ -49,6 +57,7 @@ export const command: Command<CronJobsSettings> = {
         if (name === undefined || cronJobs.some((one) => one.name === name)) return;
         throw notFound("CronJob", name, namespaces, unread);
       },
+      evidence: cronJobsEvidence,
       listing: (report, view) => cronJobsListing(report, view, context.terminal),
     };
     return await runQuestion(question, settings, context);

@@ -5,10 +5,11 @@
 // two lookups, and the second only runs if the first finds nothing.
 import { omitUndefined, systemClock } from "../../library/base/index.ts";
 import type { JobsReport, JobsQuery } from "../../jobs/index.ts";
-import { type Finding, changesExitCode, withAllowedOutput } from "../../cluster/findings/index.ts";
+import { type Finding, withAllowedOutput } from "../../cluster/findings/index.ts";
 import { resources } from "../../library/kube/index.ts";
+import { jobsEvidence } from "../../reports/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { EXIT, UsageError } from "../errors.ts";
+import { UsageError } from "../errors.ts";
 import { askUntilEvaluated } from "../evaluated-jobs.ts";
 import {
   checkFlags,
@@ -36,14 +37,13 @@ import {
   withLinesOf,
 } from "../logs.ts";
 import { isFound, lookupsOf, requireJob } from "../named-job.ts";
-import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { ownerListing } from "../tables/owner.ts";
 import { podListing } from "../tables/pod.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
-import { mayHideFindings, unreadBySidecar } from "../unread.ts";
+import { unreadBySidecar } from "../unread.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
 
@@ -52,7 +52,6 @@ type JobsSettings = QuestionSettings &
   LogSettings & {
     readonly all: boolean;
     readonly terminationMessages: boolean;
-    readonly exitCode: boolean;
   };
 
 /** The settings, and what the user has named. */
@@ -121,6 +120,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
   return {
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
+    isAboutOneObject: argument !== undefined,
     options: { ...owners, thresholds, ...output, cronTimeZone, pod: first.pod, lookups },
     ask(reports, namespaces) {
       const report = reports.jobs({ all, selector, namespaces, readsLogs, ...first });
@@ -163,7 +163,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsRepor
         ? jobsListing(report, view, terminal)
         : jobListing(report, first.name, view, terminal);
     },
-    exitCode: (report) => (request.exitCode ? chooseExitCode(report, request) : EXIT.success),
+    evidence: jobsEvidence,
   };
 }
 
@@ -183,23 +183,10 @@ function preferOwner(byOwner: JobsReport, byName: JobsReport): JobsReport {
   return byOwner.owners?.length || (byOwner.lastEvents && !byName.lastEvents) ? byOwner : byName;
 }
 
-/** For --exit-code: a problem wins over an incomplete result, and only a complete result without problems succeeds. */
-function chooseExitCode(report: JobsReport, request: JobsSettings): number {
-  const { findings, unread, selector, objects, owners, jobs = [], pods = [] } = report;
-  const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
-  // An earlier run has no finding. It counts only if the user has asked for that run.
-  const hasFailed = !owners && jobs.some(({ state }) => state === "failed") && !isSilenced;
-  if (hasFailed || findings.some(changesExitCode)) return EXIT.found;
-  if (pods.some(({ phase }) => phase === null)) return EXIT.failure;
-  const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
-  const isPartial = report.jobs === undefined && isOnlyOwnNamespace(report, request);
-  return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
-}
-
 function fromSidecar(settings: Request, context: Context): Promise<JobsReport> {
   const ask = (): Promise<JobsReport> => askSidecarOnce(settings, context);
   const timeoutMs = settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
-  return settings.exitCode ? askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal }) : ask();
+  return askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal });
 }
 
 async function askSidecarOnce(settings: Request, { signal }: Context): Promise<JobsReport> {

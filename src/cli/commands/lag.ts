@@ -3,7 +3,7 @@
 //
 // A short run can't always prove that a cache is fresh. An idle cache only shows progress at its next bookmark, about
 // once a minute, so the command suggests a longer --for instead of guessing.
-import { formatDuration, messageOf, resolveEnv, version } from "../../library/base/index.ts";
+import { concluded, formatDuration, messageOf, resolveEnv, version } from "../../library/base/index.ts";
 import { stopOnSignals } from "../../library/controller/index.ts";
 import { type CachesReport, type CacheView, isWatchCache, lateRequeuesViews } from "../../library/status/index.ts";
 import { KubeClient } from "../../library/kube/index.ts";
@@ -16,14 +16,14 @@ import {
 } from "../../lag/targets/index.ts";
 import { ClusterMonitor } from "../../sidecar/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT, EXIT_FOR } from "../errors.ts";
 import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
 import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
+import { type Measurement, notesAbout, summaryOf, lagEvidence } from "../lag-summary.ts";
 import { DEFAULT_WATCH_MS, LONGEST_WATCH_MS, watchLag } from "../lag-watch.ts";
 import { renderLag, renderLagBriefly, withControllerNames } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
@@ -92,15 +92,14 @@ export const command: Command<LagSettings> = {
     for (const line of notesAbout(measurement)) note(terminal, line);
     if (!report.outage && lacksLag(report))
       note(terminal, "stalewatch controllers shows which controllers have stopped responding, and needs no metrics");
-    await print(terminal, settings, report, () => {
+    const result = concluded(report, lagEvidence(measurement));
+    await print(terminal, settings, result, () => {
       const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(measurement), terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
     });
-    return settings.exitCode ? EXIT_CODES[outcomeOf(measurement)] : EXIT.success;
+    return settings.exitCode ? EXIT_FOR[result.conclusion] : EXIT.success;
   },
 };
-
-const EXIT_CODES: Readonly<Record<Outcome, number>> = { stale: EXIT.found, unknown: EXIT.failure, fine: EXIT.success };
 
 async function askSidecar(settings: SidecarSettings, { terminal, signal }: Context): Promise<Measurement> {
   const report = await querySidecar<CachesReport>("caches", "caches", settings, signal);

@@ -4,9 +4,13 @@
 // - With --sidecar, it asks a running controller for its own recommendation, and recomputes that if flags change an
 //   input.
 // - With neither, it plans from the flags alone.
-//
-// For one controller, it exits with 1 if there isn't enough data for any conclusion. An overload isn't a failure.
-import { formatDuration, oneLine, pluralize, systemClock } from "../../library/base/index.ts";
+import {
+  concluded,
+  formatDuration,
+  oneLine,
+  pluralize,
+  systemClock,
+} from "../../library/base/index.ts";
 import type { SyncPeriodReport } from "../../library/status/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import type { PromSeries } from "../../lag/targets/index.ts";
@@ -22,7 +26,6 @@ import {
   assess,
   type Inputs,
   inputsFrom,
-  type Limit,
   predictOrSimulate,
   recommend,
   type Recommendation,
@@ -42,6 +45,7 @@ import { outputFlags, type OutputSettings, print, titled } from "../output.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { loginOf } from "../clients/prometheus-login.ts";
 import { querySidecar } from "../clients/sidecar.ts";
+import { adviceEvidence, rankingEvidence } from "../tune-evidence.ts";
 import { renderRanking } from "../tables/ranking.ts";
 import { renderRecommendation } from "../tables/tune.ts";
 
@@ -74,9 +78,6 @@ const flags: Flags<TuneSettings> = {
   ...inputFlags,
 };
 
-/** Limits that settle the question, even though no setting follows from them. */
-const CONCLUSIVE_LIMITS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu", "cache", "external"]);
-
 export const command: Command<TuneSettings> = {
   flags,
   argument: [
@@ -96,22 +97,23 @@ export const command: Command<TuneSettings> = {
     try {
       const options = queryOptions(settings, context, queries);
       if (options && argument === undefined) {
-        const ranking = await rankControllers(sharedInputs(settings), options);
+        const ranked = await rankControllers(sharedInputs(settings), options);
+        const ranking = concluded(ranked, rankingEvidence(ranked));
         await print(terminal, settings, ranking, () => renderRanking(ranking));
-        return ranking.missing.length > 0 ? EXIT.failure : EXIT.success;
+        return ranking.conclusion === "unknown" ? EXIT.failure : EXIT.success;
       }
-      const { report: advice, commands = [] }: Outcome =
+      const { report, commands = [] }: Outcome =
         settings.sidecar === undefined
           ? await recommendOne(settings, context, options)
           : { report: await askController(settings, context) };
+      const advice = concluded(report, adviceEvidence(report));
       await print(terminal, settings, advice, () =>
         [renderRecommendation(advice, settings.details), titled("Run one of these", commands)]
           .filter(Boolean)
           .join("\n"),
       );
-      const missesBudget = advice.state !== null && (advice.limit === "call-budget" || advice.remedy === "limit-calls");
-      const isConclusive = advice.decision !== "not-enough-data" || CONCLUSIVE_LIMITS.has(advice.limit) || missesBudget;
-      return isConclusive ? EXIT.success : EXIT.failure;
+      // A problem with a fix is a success. One without a fix still leaves the question open.
+      return advice.unknowns.length > 0 ? EXIT.failure : EXIT.success;
     } finally {
       // Also after an error, and never in the middle of JSON.
       if (settings.explain)

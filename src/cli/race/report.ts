@@ -1,5 +1,12 @@
 // Prints the result of a trial, with what only the command knows.
-import { formatDuration, isRecord, messageOf } from "../../library/base/index.ts";
+import {
+  concluded,
+  type Evidence,
+  formatDuration,
+  isRecord,
+  messageOf,
+  type Verdict,
+} from "../../library/base/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import { ASSET_VARIABLES, type SecretValues, type TrialPlace } from "../../race/local/index.ts";
 import {
@@ -10,7 +17,7 @@ import {
   unmatchedPatterns,
 } from "../../race/trial/index.ts";
 import { invocation } from "../commands/installation.ts";
-import { errorText, EXIT } from "../errors.ts";
+import { errorText, EXIT, EXIT_FOR } from "../errors.ts";
 import { print } from "../output.ts";
 import { renderRaces, renderTrial, section } from "../tables/race.ts";
 import { note, type Terminal } from "../terminal.ts";
@@ -47,25 +54,42 @@ const UNMASKED_FIELDS: ReadonlySet<string> = new Set([
 /** Prints the result, and what its exit code needs to be understood. Resolves with that code. */
 export async function report(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<number> {
   const { settings, terminal, secrets } = started;
-  await printResult(result, place, started);
+  const conclusion = await printResult(result, place, started);
   const unfinished = withMaskedTexts(result.unfinished, secrets);
   const titles = result.races.flatMap(({ differences }) => differences.map(({ title }) => title));
   // A pattern may be for a race that the trial has not reached.
   if (!unfinished) noteUnmatched(settings.accept, titles, terminal);
-  if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
-  if (unfinished) terminal.err(`error: the trial is unfinished: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
-  return unfinished || result.provesNothing ? EXIT.failure : EXIT.success;
+  if (unfinished && conclusion === "unknown")
+    terminal.err(`error: the trial is unfinished: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
+  return EXIT_FOR[conclusion];
+}
+
+/** Takes a trial or a suite's result, with its texts masked. */
+export function raceEvidence(result: {
+  readonly races: readonly { readonly accepted: boolean }[];
+  readonly unfinished?: { readonly reason: string } | undefined;
+  readonly provesNothing?: boolean;
+}): Evidence {
+  const { races, unfinished, provesNothing } = result;
+  return {
+    hasProblem: races.some(({ accepted }) => !accepted),
+    unknowns: [
+      ...(unfinished ? [`the trial is unfinished: ${unfinished.reason}`] : []),
+      ...(provesNothing ? ["the controller did none of its work, even without a delay"] : []),
+    ],
+  };
 }
 
 /** Masks what comes from the cluster. */
-export async function printResult(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<void> {
+export async function printResult(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<Verdict> {
   const { settings, terminal, secrets } = started;
   const races = result.races.map((race) => ({
     ...withMaskedTexts(race, secrets),
     command: commandToRepeat(race, result.delaySeconds * 1_000, started),
     accepted: isAccepted(race, settings.accept),
   }));
-  const report = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
+  const masked = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
+  const report = concluded(masked, raceEvidence(masked));
   const reports = renderRaces(
     races.filter(({ accepted }) => !accepted),
     result.delaySeconds * 1_000,
@@ -74,6 +98,7 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
   await print(terminal, settings, report, () => reports + renderTrial(report, settings.settleMs));
   for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
+  return report.conclusion;
 }
 
 export function noteUnmatched(patterns: readonly string[], titles: readonly string[], terminal: Terminal): void {

@@ -10,15 +10,15 @@ import {
   titleOf,
 } from "../../race/suite/index.ts";
 import { fitsGlob } from "../../race/trial/index.ts";
-import { formatDuration, oneLine } from "../../library/base/index.ts";
+import { concluded, formatDuration, oneLine, type Verdict } from "../../library/base/index.ts";
 import type { Context } from "../commands/definition.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT_FOR } from "../errors.ts";
 import { print } from "../output.ts";
 import { renderSuite } from "../tables/race-suite.ts";
 import { note, type Terminal } from "../terminal.ts";
 import type { RaceSettings } from "./flags.ts";
 import { watchSignals } from "./interruption.ts";
-import { endOfLog, noteUnmatched, raceCommand, reportError, withMaskedTexts } from "./report.ts";
+import { endOfLog, noteUnmatched, raceCommand, raceEvidence, reportError, withMaskedTexts } from "./report.ts";
 
 interface SuiteInvocation {
   readonly settings: RaceSettings;
@@ -57,29 +57,30 @@ export async function raceSuite(settings: RaceSettings, words: readonly string[]
 /** Prints the result, and what its exit code needs to be understood. Resolves with that code. */
 export async function reportSuite(result: SuiteResult, started: SuiteInvocation): Promise<number> {
   const { settings, terminal, secrets } = started;
-  await printSuite(result, started);
+  const conclusion = await printSuite(result, started);
   const unfinished = withMaskedTexts(result.unfinished, secrets);
   const titles = result.races.flatMap(({ failures }) => failures.map(titleOf));
   if (!unfinished) noteUnmatched(settings.accept, titles, terminal);
-  if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
-  if (!unfinished) return EXIT.success;
-  terminal.err(
-    `error: the trial is unfinished: ${unfinished.reason}: ${unfinished.remedy}\n${endOfLog(unfinished.log)}`,
-  );
-  return EXIT.failure;
+  if (unfinished && conclusion === "unknown")
+    terminal.err(
+      `error: the trial is unfinished: ${unfinished.reason}: ${unfinished.remedy}\n${endOfLog(unfinished.log)}`,
+    );
+  return EXIT_FOR[conclusion];
 }
 
-async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<void> {
+async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<Verdict> {
   const { settings, words, terminal, secrets } = started;
   const races = result.races.map((race) => {
     const flags = ["--tests", "--resource", race.delayed, "--delay", formatDuration(race.delaySeconds * 1_000)];
     const command = raceCommand(flags.map(shellQuoted), words, started);
     return { ...withMaskedTexts(race, secrets), command, accepted: isAccepted(race, settings.accept) };
   });
-  const report = { ...withMaskedTexts(result, secrets), races };
+  const masked = { ...withMaskedTexts(result, secrets), races };
+  const report = concluded(masked, raceEvidence(masked));
   await print(terminal, settings, report, () => renderSuite(report, terminal));
   for (const { delayed, failures } of report.races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${failures[0]?.test}`);
+  return report.conclusion;
 }
 
 function isAccepted({ failures }: SuiteRace, patterns: readonly string[]): boolean {

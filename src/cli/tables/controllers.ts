@@ -5,7 +5,7 @@
 import type { NextStep } from "../../cluster/findings/index.ts";
 import { aligned, stepLines } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
-import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
+import { formatDuration, oneLine, pluralize, verdictOf } from "../../library/base/index.ts";
 import {
   type ControllersReport,
   type ControllerView,
@@ -16,6 +16,7 @@ import {
   typeCoverage,
   withShownName,
 } from "../../controllers/index.ts";
+import { controllersEvidence } from "../../reports/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, indented, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -33,11 +34,6 @@ const SHORT_TABLE = 15;
 const NAMES_WIDTH = 80;
 /** Comes before an all-clear, which would otherwise seem to cover every operator. */
 const UNLISTED = "Operators without a custom type or a profile aren't listed.\n";
-
-/** Something that could not be read may hide a silent controller. */
-export function mayHideProblems({ controllers, unread, outage }: ControllersReport): boolean {
-  return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
-}
 
 /** The page has a row per controller, the details of each finding, and a summary. */
 export function controllersListing(
@@ -231,7 +227,7 @@ function renderSummary(report: ControllersReport, selected: readonly string[], i
   const namespaces = selected.length > 0 ? selected : (report.namespaces ?? []);
   const hint = !isWide && report.unchecked?.length ? " (see -o wide)" : "";
   const covered = ` ${oneLine(typeCoverage(report).summary)}${hint}.${notRead(unread)}\n`;
-  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(report))
+  if (selector !== undefined && controllers.length === 0 && !report.outage && !mayHideFindings(unread))
     return `${noMatch("objects of a known controller", selector, namespaces)}.${covered}`;
   const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
@@ -242,10 +238,11 @@ function renderSummary(report: ControllersReport, selected: readonly string[], i
 
 function chooseVerdict(report: ControllersReport): string {
   const { controllers } = report;
+  const conclusion = verdictOf(controllersEvidence(report));
   const { length: problems } = controllers.filter(hasProblem);
-  if (problems > 0)
+  if (conclusion === "problem")
     return `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;
-  if (mayHideProblems(report)) return "Cannot determine whether all controllers are responding";
+  if (conclusion === "unknown") return "Cannot determine whether all controllers are responding";
   // A namespace may be misspelled.
   if (controllers.every(({ status, objects }) => status === "idle" && objects.total === 0))
     return "No objects of a known controller found";

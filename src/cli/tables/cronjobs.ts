@@ -1,5 +1,6 @@
-import { pluralize } from "../../library/base/index.ts";
-import type { CronJobsReport, CronJobSummary } from "../../jobs/cronjobs/index.ts";
+import { oneLine, pluralize, type Verdict, verdictOf } from "../../library/base/index.ts";
+import { type CronJobsReport, type CronJobSummary, isFailing } from "../../jobs/cronjobs/index.ts";
+import { cronJobsEvidence } from "../../reports/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -38,23 +39,36 @@ export function cronJobsListing(
       rows.map(({ cells }) => cells.slice(0, columns)),
       paint,
     );
-  const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(report)}`);
+  const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(report)}${summary}`);
   const unwatchedColumns = ["LAST SUCCESS", "TAKES", "NEXT", "LAST RUN"];
   return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };
 }
 
-function renderSummary({ cronJobs, unread, selector }: CronJobsReport, namespaces: readonly string[]): string {
-  if (cronJobs.length > 0) return `${pluralize(cronJobs.length, "CronJob")} found.${notRead(unread)}\n`;
-  if (mayHideFindings(unread)) return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
-  if (selector !== undefined) return `${noMatch("CronJobs", selector, namespaces)}.\n`;
+function renderSummary(report: CronJobsReport, namespaces: readonly string[]): string {
+  const { cronJobs, unread, selector } = report;
+  const conclusion = verdictOf(cronJobsEvidence(report));
+  if (cronJobs.length > 0) return `${chooseHeadline(conclusion, cronJobs)}${notRead(unread)}\n`;
+  if (selector !== undefined && !mayHideFindings(unread)) return `${noMatch("CronJobs", selector, namespaces)}.\n`;
+  if (conclusion === "unknown") return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
   return `No CronJobs found${inNamespaces(namespaces)}.\n`;
 }
 
-function renderLegend({ observedSince, cronJobs, unread }: CronJobsReport): string {
-  const isUrgent = cronJobs.some(({ state, stuckRuns }) => COLORS[state] !== undefined || stuckRuns !== undefined);
+function chooseHeadline(conclusion: Verdict, cronJobs: readonly CronJobSummary[]): string {
+  if (conclusion === "fine") return "No CronJob needs attention.";
+  if (conclusion === "unknown") {
+    const late = cronJobs.filter(({ undecided }) => undecided).map(({ namespace, name }) => `${namespace}/${name}`);
+    const why = late.length > 0 ? `: ${oneLine(late.join(", "))} may have missed a run` : "";
+    return `Cannot determine whether all CronJobs are working${why}.`;
+  }
+  const { length } = cronJobs.filter(isFailing);
+  const count = `${length} of ${pluralize(cronJobs.length, "CronJob")} ${length === 1 ? "needs" : "need"} attention`;
+  return `${count}. To see what is wrong, use stalewatch jobs.`;
+}
+
+function renderLegend({ observedSince }: CronJobsReport): string {
   return `RUNS: successful/finished, out of the last ${COUNTED_RUNS}.
 Runs before ${observedSince} aren't counted if their Job was deleted, unless they are part of a failure streak.
-${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
+`;
 }
 
 /** Empty instead of `<none>`, because the pods may not have been read. */

@@ -6,10 +6,11 @@ import { oneLine } from "../../library/base/index.ts";
 import type { JobsReport, JobView } from "../../jobs/index.ts";
 import { type Finding, kubectl, statusOf, WHY_NO_LOG } from "../../cluster/findings/index.ts";
 import { repeatsItself } from "../../cluster/logs/index.ts";
+import { jobsEvidence } from "../../reports/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, formatAgo, indented, renderRows, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
-import { mayHideFindings, notRead } from "../unread.ts";
+import { notRead } from "../unread.ts";
 import { paintFindings, whyOf } from "./finding.ts";
 import { jobsListing } from "./jobs.ts";
 import { excerptLines, renderLog } from "./log.ts";
@@ -55,7 +56,9 @@ interface Described {
   readonly findings: readonly Finding[];
 }
 
-function renderJob(described: Described, { at, unread }: JobsReport, terminal: Pick<Terminal, "color">): string {
+function renderJob(described: Described, report: JobsReport, terminal: Pick<Terminal, "color">): string {
+  const { at } = report;
+  const isUnknown = jobsEvidence(report).unknowns.length > 0;
   const { namespace, name, job, findings } = described;
   const { owner, failure, pods, wantedPods, failedIndexes, failures = [] } = job ?? {};
   const wanted = wantedPods === undefined ? "" : ` of ${wantedPods} wanted`;
@@ -69,7 +72,7 @@ function renderJob(described: Described, { at, unread }: JobsReport, terminal: P
     ...(failedIndexes ? [["Failed indexes:", failedIndexes]] : []),
   ];
   const details = findings.map((finding) => renderFinding(finding, terminal));
-  const verdict = details.length > 0 ? details : [`${explainNoFinding(job, mayHideFindings(unread), at)}\n`];
+  const verdict = details.length > 0 ? details : [`${explainNoFinding(job, isUnknown, at)}\n`];
   const history = titled("Failures", failures);
   return (
     [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n") +

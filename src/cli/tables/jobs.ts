@@ -3,9 +3,10 @@
 //
 // The summary mustn't give a false all-clear. If something important couldn't be read, it says "Cannot determine", and
 // for an empty namespace, which may be misspelled, it says "No Jobs found" instead of "No stuck Jobs found".
-import { oneLine, pluralize } from "../../library/base/index.ts";
+import { oneLine, pluralize, verdictOf } from "../../library/base/index.ts";
 import { keyOf } from "../../library/kube/index.ts";
 import type { JobsReport } from "../../jobs/index.ts";
+import { jobsEvidence } from "../../reports/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { renderTable } from "../output.ts";
@@ -78,17 +79,19 @@ function renderExcerpt({ object, log }: Finding): string {
 }
 
 function renderSummary(report: JobsReport, namespaces: readonly string[]): string {
-  const { findings, counts, objects, unread, selector } = report;
+  const { findings, objects, unread, selector } = report;
   const { jobs = 0, pods = 0 } = objects;
   const summary = `${renderCounts(report)}${renderOthers(report)}.${renderPending(report)}${notRead(unread)}\n`;
-  if (findings.length > 0) return summary;
-  const lacksJobs = jobs === 0 && unread.some(({ what }) => what === "jobs.batch");
-  if (mayHideFindings(unread) || counts.unknown > 0 || lacksJobs) {
+  const conclusion = verdictOf(jobsEvidence(report));
+  if (conclusion === "problem") return summary;
+  if (selector !== undefined && jobs === 0 && !mayHideFindings(unread))
+    return `${noMatch("Jobs", selector, namespaces)}.${notRead(unread)}\n`;
+  if (conclusion === "unknown") {
     // The counts of a sidecar are not about a namespace that it does not watch.
     const isCounted = jobs > 0 && namespaces.every((name) => report.namespaces?.includes(name) !== false);
-    return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
+    return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${renderPending(report)}${notRead(unread)}\n`}`;
   }
-  if (selector !== undefined && jobs === 0) return `${noMatch("Jobs", selector, namespaces)}.${notRead(unread)}\n`;
+  if (findings.length > 0) return summary;
   if (namespaces.length > 0 && jobs === 0 && pods === 0) {
     // The namespace may be misspelled.
     return `No Jobs found${inNamespaces(namespaces)}.${notRead(unread)}\n`;

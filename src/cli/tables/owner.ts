@@ -5,10 +5,11 @@
 import { oneLine, pluralize } from "../../library/base/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import type { CronJobView, JobsReport, JobView, OwnerName } from "../../jobs/index.ts";
+import { jobsEvidence } from "../../reports/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
-import { mayHideFindings, notRead } from "../unread.ts";
+import { notRead } from "../unread.ts";
 import { aligned, renderFinding, renderOwnLog, stateOf, stillRuns } from "./job.ts";
 import { jobsListing } from "./jobs.ts";
 import { problemKeyOf } from "./finding.ts";
@@ -61,8 +62,7 @@ function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly s
 }
 
 function explainNoFinding(namespace: string, cronJob: CronJobView | undefined, report: JobsReport): string {
-  if (mayHideFindings(report.unread) || hasUnknownJob(namespace, report))
-    return "Cannot determine whether it has a problem.";
+  if (jobsEvidence(report).unknowns.length > 0) return "Cannot determine whether it has a problem.";
   if (cronJob?.suspended) return "The CronJob is suspended, and won't run until it is resumed.";
   const running = report.jobs?.find(
     (job) => job.namespace === namespace && job.state === "running" && job.log?.isUnfinished,

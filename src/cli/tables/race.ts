@@ -146,6 +146,7 @@ function describeWorth({ samples, exercised, provesNothing, advice }: RaceResult
     const worth = provesNothing ? "proves nothing" : "covers only what the controller does up to that point";
     return `Even without a delay, ${problem}, so the trial ${worth}. ${help}`;
   }
+  if (provesNothing) return `Even without a delay, no sample became ready, so the trial proves nothing. ${help}`;
   if (exercised.some(({ created }) => created > 0))
     return "The trial covers only this scenario, and cannot see effects outside the cluster.";
   const hint = advice === undefined ? "If it should create objects, read its log with --artifacts DIR." : help;

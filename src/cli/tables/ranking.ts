@@ -7,6 +7,7 @@ import { exactDuration, pluralize, roundedDuration } from "../../library/base/in
 import { type Inputs, type Limit, type Load, shownPeriods } from "../../library/tuning/index.ts";
 import { renderTable, titled } from "../output.ts";
 import { headroomOf, LIMITS, percent } from "./load.ts";
+import { needsChange } from "../tune-evidence.ts";
 import { bulleted, renderMissing, wrapped } from "./tune.ts";
 import { causeName, describeIntervals, waitText } from "./work.ts";
 
@@ -110,12 +111,6 @@ function isScraped({ load }: RankedController): boolean {
 
 function keepsUp({ state, guesses }: RankedController): boolean {
   return (state === "keeps-up" || state === "idle") && guesses.length === 0;
-}
-
-/** A backlog in which no reconcile finishes gets a row too, even if there's no remedy for it. */
-function needsChange({ state, remedy, load }: RankedController): boolean {
-  const isStalled = state === "catching-up" && load?.reconcilesPerSecond === 0 && load.isBacklogged;
-  return state !== null && (remedy !== null || state === "overloaded" || isStalled);
 }
 
 function worstWaitOf({ wait }: RankedController): string {

@@ -1,6 +1,6 @@
-import { formatDuration, oneLine } from "../../library/base/index.ts";
+import { formatDuration, oneLine, verdictOf } from "../../library/base/index.ts";
 import type { NextStep } from "../../cluster/findings/index.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT_FOR } from "../errors.ts";
 import { titled } from "../output.ts";
 import { renderFinding, stepLines } from "../tables/job.ts";
 import { renderLog } from "../tables/log.ts";
@@ -31,9 +31,12 @@ export function reportSteps(title: string, steps: readonly NextStep[], terminal:
   if (steps.length > 0) terminal.out(`\n${titled(title, stepLines(steps))}`);
 }
 
-/** For Jobs that have not all succeeded. */
+/** Only success counts as fine, so a wait that found no Job is unknown too. */
 export function exitCodeOf(jobs: readonly JobState[]): number {
-  return jobs.some((state) => state.outcome === "failed" || isBlocked(state)) ? EXIT.found : EXIT.failure;
+  const open = jobs.filter(({ outcome }) => outcome !== "succeeded");
+  const hasProblem = open.some((state) => state.outcome === "failed" || isBlocked(state));
+  const unknowns = jobs.length === 0 ? ["no Job was found"] : open.map(({ name }) => `Job ${name} has not succeeded`);
+  return EXIT_FOR[verdictOf({ hasProblem, unknowns })];
 }
 
 export function isBlocked({ outcome, finding, isUnread }: JobState): boolean {
@@ -41,9 +44,9 @@ export function isBlocked({ outcome, finding, isUnread }: JobState): boolean {
 }
 
 /** For one Job, and for several. */
-type Verdict = readonly [one: string, several: string];
+type Phrase = readonly [one: string, several: string];
 
-const VERDICTS = {
+const PHRASES = {
   failed: ["has failed", "have failed"],
   blocked: ["is blocked", "are blocked"],
   deleted: ["was deleted before it finished", "were deleted before they finished"],
@@ -56,22 +59,22 @@ const VERDICTS = {
   ],
   unfinished: ["has not finished yet", "have not finished yet"],
   succeeded: ["has succeeded", "have succeeded"],
-} as const satisfies Record<string, Verdict>;
+} as const satisfies Record<string, Phrase>;
 
-function verdictOf(state: JobState): Verdict {
-  if (state.outcome) return VERDICTS[state.outcome];
-  if (isBlocked(state)) return VERDICTS.blocked;
-  if (state.isUnread) return VERDICTS.unread;
-  if (state.finding && isRetrying(state.finding)) return VERDICTS.retrying;
-  return state.job ? VERDICTS.unfinished : VERDICTS.absent;
+function phraseOf(state: JobState): Phrase {
+  if (state.outcome) return PHRASES[state.outcome];
+  if (isBlocked(state)) return PHRASES.blocked;
+  if (state.isUnread) return PHRASES.unread;
+  if (state.finding && isRetrying(state.finding)) return PHRASES.retrying;
+  return state.job ? PHRASES.unfinished : PHRASES.absent;
 }
 
 function summaryOf({ jobs, namespace, timeoutMs }: Ending): string {
-  const groups = Map.groupBy(jobs, verdictOf);
-  const parts = Object.values(VERDICTS).flatMap((verdict) => {
-    const [first, ...more] = groups.get(verdict) ?? [];
+  const groups = Map.groupBy(jobs, phraseOf);
+  const parts = Object.values(PHRASES).flatMap((phrase) => {
+    const [first, ...more] = groups.get(phrase) ?? [];
     if (!first) return [];
-    return more.length > 0 ? `${more.length + 1} Jobs ${verdict[1]}` : `Job ${namespace}/${first.name} ${verdict[0]}`;
+    return more.length > 0 ? `${more.length + 1} Jobs ${phrase[1]}` : `Job ${namespace}/${first.name} ${phrase[0]}`;
   });
   const summary = parts.join("; ") || `found no Job with these labels in namespace ${namespace}`;
   return timeoutMs === undefined ? `${summary}.` : `Timed out after ${formatDuration(timeoutMs)}: ${summary}.`;

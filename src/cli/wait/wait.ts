@@ -1,5 +1,4 @@
 import { sleep } from "../../library/base/index.ts";
-import { EXIT } from "../errors.ts";
 import { note } from "../terminal.ts";
 import { AwaitedJobs } from "./awaited-jobs.ts";
 import { LOOK_INTERVAL_MS, Observer, type WaitContext, type WaitRequest } from "./observer.ts";
@@ -18,7 +17,7 @@ export function waitForJobs(request: WaitRequest, context: WaitContext): Promise
 export async function awaitResult(observer: Observer, request: WaitRequest, context: WaitContext): Promise<number> {
   const { namespace, timeoutMs } = request;
   const last = await lastLook(observer, request, context);
-  if (haveSucceeded(last.jobs)) return EXIT.success;
+  if (haveSucceeded(last.jobs)) return exitCodeOf(last.jobs);
   const jobs = await withLogsOf(last.jobs, observer.keptLogs, request, context);
   report({ jobs, namespace, timeoutMs: isHopeless(jobs, request) ? undefined : timeoutMs }, context.terminal);
   return exitCodeOf(jobs);

@@ -31,6 +31,7 @@ export interface RawFinding
       | "failedInARow"
       | "endsSoon"
       | "mayBeHealthy"
+      | "undecidedFrom"
       | "laterSuccess"
       | "hitDeadline"
     > {
@@ -135,6 +136,8 @@ export interface Finding extends FindingCore {
   readonly endsSoon?: true;
   /** The Job only runs for a long time, and there is no earlier run to compare it with. So it explains no other finding. */
   readonly mayBeHealthy?: true;
+  /** If it's still pending after this time (RFC 3339), that is only because we can't tell whether it's a problem. */
+  readonly undecidedFrom?: string;
   /** Of a blocked CronJob: the names in `status.active`. */
   readonly activeJobs?: readonly string[];
   /** Set if `message` begins with that of `causedBy`: the rest of it. */

@@ -14,7 +14,7 @@ import { missingMetrics } from "./program-metrics.ts";
 import type { ProgramFacts } from "./program.ts";
 
 const MINUTE_MS = 60_000;
-const HOW_TO_READ = "stalewatch controllers --logs reads it from a cluster or a bundle";
+const HOW_TO_READ = "stalewatch controllers reads it from a cluster or a bundle";
 
 /** Lists the other causes that were ruled out, and the sources that couldn't be read. */
 export function ruledOutCauses(

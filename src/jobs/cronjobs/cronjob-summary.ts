@@ -3,6 +3,8 @@
 // Suppose that an hourly CronJob's 09:00 run doesn't start. After a short grace period, it counts in `missedRuns`, and
 // once the checks would report it, the state becomes `missed`. No event announces either change, so each summary comes
 // with `changesAt`, the time at which the caller must compute it again. stuck-runs.ts adds the `stuck` state.
+import { silenceOf } from "../../checks/index.ts";
+import type { CheckId } from "../../cluster/findings/index.ts";
 import { type Finding, rfc3339 } from "../../cluster/findings/index.ts";
 import {
   CONTROLLER_GRACE_MS,
@@ -11,6 +13,7 @@ import {
   failureStreak,
   historyOf,
   missedFrom,
+  type OverdueRun,
   overdueRun,
   timeOf,
   unsuccessfulRuns,
@@ -57,8 +60,24 @@ export interface CronJobSummary {
   readonly runs: readonly CronJobRun[];
   /** Only if runs are known to be stuck: how many, and the finding of the worst one. */
   readonly stuckRuns?: Pick<Finding, "check" | "reason" | "message"> & { readonly count: number; readonly job: string };
+  /** A run is late, but an edit or the controller's time zone may explain that. */
+  readonly undecided?: true;
+  /** An annotation on the CronJob silences the check that reports its state. */
+  readonly silenced?: true;
   /** The time of this entry, if it comes from an older file of a dump than the time of the report. */
   readonly at?: string;
+}
+
+/** The check that reports each bad state. */
+const CHECKS: Partial<Record<CronJobSummary["state"], CheckId>> = {
+  invalid: "run-overdue",
+  missed: "run-overdue",
+  failed: "job-failed",
+};
+
+/** Whether the CronJob needs attention. `stuckRuns` already leaves out silenced runs. */
+export function isFailing({ state, silenced, stuckRuns }: CronJobSummary): boolean {
+  return (state in CHECKS && !silenced) || stuckRuns !== undefined;
 }
 
 interface SummarizedCronJob {
@@ -75,7 +94,7 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
   const { cronJob, parsed } = facts;
   const { metadata, spec } = cronJob;
   const { schedule: text = "", timeZone = null, suspend = false } = spec;
-  const { missedRuns, isOverdue, nextMs, changesAt } = countDueRuns(facts, now);
+  const { missedRuns, isOverdue, doubt, nextMs, changesAt } = countDueRuns(facts, now);
   const message =
     "why" in parsed ? parsed.why : nextMs === undefined ? "no date within five years matches the schedule" : null;
 
@@ -105,8 +124,16 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
     failedInARow: isResultKnown ? countStreak(failures, facts) : null,
     usualDurationSeconds: durations ? durations.usualMs / 1_000 : null,
     runs,
+    ...doubt,
   };
-  return { status: described, changesAt };
+  return withSilence({ status: described, changesAt }, facts, now);
+}
+
+function withSilence(summary: SummarizedCronJob, { cronJob }: CronJobFacts, now: number): SummarizedCronJob {
+  const check = CHECKS[summary.status.state];
+  const untilMs = check && silenceOf(cronJob, check, now).untilMs;
+  if (untilMs === undefined) return summary;
+  return { status: { ...summary.status, silenced: true }, changesAt: Math.min(summary.changesAt, untilMs) };
 }
 
 /** `failures` are the known runs since the last success, the oldest first. */
@@ -119,6 +146,7 @@ interface DueRuns {
   readonly missedRuns: number;
   /** Whether `run-overdue` or `run-blocked`, with its default thresholds, reports the first missed run. */
   readonly isOverdue: boolean;
+  readonly doubt: Pick<CronJobSummary, "undecided">;
   readonly nextMs: number | undefined;
   readonly changesAt: number;
 }
@@ -133,9 +161,21 @@ function countDueRuns(facts: CronJobFacts, now: number): DueRuns {
   // Comparing time zones loads the zone data, so avoid it as long as runs start on time.
   const isStarting = now < (times[0] ?? now) + CONTROLLER_GRACE_MS;
   const overdue = isStarting ? undefined : overdueRun(facts, now);
-  const dueMs = overdue?.uncertainUntilMs ?? now;
-  const reportedMs = overdue ? Math.max(overdue.since.sinceMs + overdue.graceMs, dueMs) : Number.POSITIVE_INFINITY;
+  const { dueMs, lateMs, reportedMs } = timesOf(overdue, now);
   const missedRuns = now < dueMs ? 0 : times.filter((ms) => ms <= now - CONTROLLER_GRACE_MS).length;
-  const ahead = [...times.map((ms) => ms + CONTROLLER_GRACE_MS), nextMs ?? now, dueMs, reportedMs];
-  return { missedRuns, isOverdue: now >= reportedMs, nextMs, changesAt: Math.min(...ahead.filter((ms) => ms > now)) };
+  const ahead = [lateMs, ...times.map((ms) => ms + CONTROLLER_GRACE_MS), nextMs ?? now, dueMs, reportedMs];
+  return {
+    missedRuns,
+    isOverdue: now >= reportedMs,
+    doubt: now >= lateMs && now < reportedMs ? { undecided: true } : {},
+    nextMs,
+    changesAt: Math.min(...ahead.filter((ms) => ms > now)),
+  };
+}
+
+/** Returns when a late run is certainly due, when it becomes undecided, and when it's reported. */
+function timesOf(overdue: OverdueRun | undefined, now: number): Record<"dueMs" | "lateMs" | "reportedMs", number> {
+  if (!overdue) return { dueMs: now, lateMs: Number.POSITIVE_INFINITY, reportedMs: Number.POSITIVE_INFINITY };
+  const { since, graceMs, uncertainUntilMs: dueMs = now, undecidedFromMs } = overdue;
+  return { dueMs, lateMs: undecidedFromMs, reportedMs: Math.max(since.sinceMs + graceMs, dueMs) };
 }

@@ -20,6 +20,8 @@ import {
   isInNamespaces,
   type ObjectFilter,
   type ObjectSource,
+  pluralOf,
+  type Unread,
   unreadOfCronJobs,
 } from "../../cluster/sources/index.ts";
 import { CronJobHistory } from "./cronjob-history.ts";
@@ -110,11 +112,21 @@ export class CronJobs {
       const readAt = this.#knownUntil(object);
       return readAt < source.startedAt ? { ...status, at: new Date(readAt).toISOString() } : status;
     });
+    const unread = source.unread().list();
     return reportFrom(source, query, {
       observedSince: rfc3339(source.startedAt),
       cronJobs,
       notes: source.notes(cronJobTypes),
-      unread: unreadOfCronJobs(source.unread().list()),
+      unread: [...unreadOfCronJobs(unread), ...(cronJobs.some(isRunning) ? unread.filter(isOfPods) : [])],
     });
   }
+}
+
+function isRunning({ runs }: CronJobSummary): boolean {
+  return runs.some(({ result }) => result === "running");
+}
+
+/** Pods only matter while a run is active, because they show whether it's stuck. */
+function isOfPods({ what }: Unread): boolean {
+  return what === pluralOf(resources.pods);
 }

@@ -341,6 +341,7 @@ function toFinding<T extends KubeObject>(
       activeJobs: raw.activeJobs,
       failedInARow: raw.failedInARow,
       mayBeHealthy: raw.mayBeHealthy,
+      undecidedFrom: raw.undecidedFrom,
       hitDeadline: raw.hitDeadline,
       laterSuccess: raw.laterSuccess,
     }),

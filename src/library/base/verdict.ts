@@ -18,3 +18,14 @@ export function verdictOf({ hasProblem, unknowns }: Evidence): Verdict {
   if (hasProblem) return "problem";
   return unknowns.length > 0 ? "unknown" : "fine";
 }
+
+export interface Concluded {
+  readonly conclusion: Verdict;
+  /** What couldn't be determined. It can accompany a problem, too. */
+  readonly unknowns: readonly string[];
+}
+
+/** Adds the two fields that every command's JSON has. */
+export function concluded<A extends object>(result: A, evidence: Evidence): A & Concluded {
+  return { ...result, conclusion: verdictOf(evidence), unknowns: evidence.unknowns };
+}

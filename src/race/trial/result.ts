@@ -66,6 +66,8 @@ export interface SampleState {
   readonly message: string;
   /** Whether its status says so in each run without a delay. */
   readonly failed: boolean;
+  /** Whether its status says, in each run without a delay, that the work has not been done yet. */
+  readonly unfinished: boolean;
   /** Whether a lasting error names it. */
   readonly hasLastingError: boolean;
 }

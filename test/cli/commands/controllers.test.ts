@@ -17,9 +17,11 @@ async function controllers(argv: readonly string[], files: Readonly<Record<strin
 describe("stalewatch controllers of a cluster", () => {
   const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
   let cluster: EmbeddedCluster;
+  let ageMs: number;
   beforeEach(async () => {
-    // Everything was written ten minutes ago.
-    const clock = { ...systemClock, now: () => systemClock.now() - 600_000 };
+    // Everything is written ten minutes before the command runs.
+    ageMs = 600_000;
+    const clock = { ...systemClock, now: () => systemClock.now() - ageMs };
     cluster = await EmbeddedCluster.start({ http: true, clock });
     const spec = { holderIdentity: "a", leaseDurationSeconds: 600, renewTime: new Date().toISOString() };
     const metadata = { name: "kube-controller-manager", namespace: "kube-system" };
@@ -28,6 +30,7 @@ describe("stalewatch controllers of a cluster", () => {
   afterEach(() => cluster[Symbol.asyncDispose]());
 
   function live(argv: readonly string[] = [], files: Readonly<Record<string, string>> = {}) {
+    ageMs = 0;
     const flags = ["--kubeconfig=FOLDER/kubeconfig", "--exit-code", ...argv];
     return controllers(flags, { ...files, kubeconfig: cluster.kubeconfig() });
   }

@@ -113,9 +113,9 @@ describe("stalewatch rules", () => {
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 
-  it("groups and routes by the names that the keys of --owner-labels have in alerts", async () => {
+  it("groups by the names that the keys of --owner-labels have in alerts", async () => {
     const { out } = await stalewatch("rules", "--alertmanager", "--owner-labels", "example.com/team");
-    expect(out).toContain('example_com_team="shop"');
+    expect(out).toContain("program_id, example_com_team ]");
     expect(out).not.toContain("example.com/team");
   });
 

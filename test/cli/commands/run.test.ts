@@ -11,7 +11,9 @@ import { main } from "../../../src/cli/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "../memory-terminal.ts";
+import { LoopbackServer } from "../../library/kube/loopback-server.ts";
 import { stalewatch } from "../run-command.ts";
+import { forward } from "../serve.ts";
 
 const freePorts = ["--metrics-bind-address", "--health-probe-bind-address", "--status-bind-address"].map(
   (flag) => `${flag}=127.0.0.1:0`,
@@ -103,29 +105,42 @@ describe("stalewatch run", () => {
 
 // The sidecar waits some seconds before it logs a problem.
 describe.concurrent("stalewatch run keeps running and logs a remedy for", () => {
-  const bad: Record<string, { change: (config: Kubeconfig) => void | Promise<void>; argv?: string[]; logged: RegExp }> =
+  const bad: Record<
+    string,
     {
-      "an unreachable server": {
-        change: async ({ clusters }) => {
-          const free = createServer();
-          const port = await listen(free);
-          free.close();
-          clusters[0].cluster["server"] = `http://127.0.0.1:${port}`;
-        },
-        logged: /127\.0\.0\.1:\d+.*check that the API server is running/,
+      change: (config: Kubeconfig, stack: AsyncDisposableStack) => void | Promise<void>;
+      argv?: string[];
+      logged: RegExp;
+    }
+  > = {
+    "an unreachable server": {
+      change: async ({ clusters }) => {
+        const free = createServer();
+        const port = await listen(free);
+        free.close();
+        clusters[0].cluster["server"] = `http://127.0.0.1:${port}`;
       },
-      "an expired token": {
-        change: ({ users }) => {
-          users[0].user["token"] = "expired-token-value";
-        },
-        logged: /401.*renew the token/,
+      logged: /127\.0\.0\.1:\d+.*check that the API server is running/,
+    },
+    "an expired token": {
+      change: async ({ clusters: [{ cluster }], users }, stack) => {
+        // A token is only sent over TLS.
+        const origin = String(cluster["server"]);
+        const proxy = stack.use(
+          await LoopbackServer.start((request, response) => forward(origin, request, response), { tls: true }),
+        );
+        Object.assign(cluster, { server: proxy.url, "insecure-skip-tls-verify": true });
+        users[0].user["token"] = "expired-token-value";
       },
-    };
+      logged: /401.*renew the token/,
+    },
+  };
 
   it.each(Object.entries(bad))("%s", async (_, { change, logged }) => {
     await using own = await startCluster();
     const config = parse(own.kubeconfig()) as Kubeconfig;
-    await change(config);
+    await using stack = new AsyncDisposableStack();
+    await change(config, stack);
     const path = join(mkdtempSync(join(folder, "test-")), "bad");
     writeFileSync(path, stringify(config));
     const code = await runUntil(["--kubeconfig", path], async (terminal) => {

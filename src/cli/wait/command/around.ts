@@ -2,12 +2,12 @@
 //
 // Suppose that a hook's image doesn't exist. Helm would wait silently until its own timeout. With --fail-fast, we send
 // it SIGTERM, wait for it to exit, and print the cause. If that Helm subcommand doesn't handle SIGTERM, we print the
-// cause but let it run, because killing it would leave its work half done. Other parties' Jobs never make us give up
+// cause but let it run, because killing it would leave its work half done. Only a Job that is known to be the command's makes us stop it
 // (see ownership.ts).
 import { endsWithin, StalewatchError } from "../../../library/base/index.ts";
 import { shell } from "../../../cluster/findings/index.ts";
 import { errorText, EXIT } from "../../errors.ts";
-import { note, warn } from "../../terminal.ts";
+import { note } from "../../terminal.ts";
 import { AwaitedJobs } from "../awaited-jobs.ts";
 import { findJob } from "../find-job.ts";
 import { withLogsOf } from "../logs.ts";
@@ -19,7 +19,7 @@ import type { Child } from "./child.ts";
 import type { CommandTarget } from "./connection.ts";
 import { catchesSigterm, stepsAfterFailure } from "./helm.ts";
 import { type JobReport, type KubectlCall, reportAboutJob } from "./kubectl.ts";
-import { otherPartyOf } from "./ownership.ts";
+import { isOfRelease, otherPartyOf } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
 
 /**
@@ -99,17 +99,30 @@ class CommandWait {
     const { helm } = this.#command;
     const { jobs, reason } = await this.#follow(child, (seen) => this.#reasonToGiveUp(seen));
     if (!reason) return await this.#afterOwnEnd(child, jobs, []);
-    if (!helm || catchesSigterm(helm)) return await this.#stop(child, jobs, reason);
+    if (helm && !catchesSigterm(helm)) {
+      this.#report(await this.#suspectsIn(jobs), reason);
+      const why = `SIGTERM would kill helm ${helm.subcommand} in the middle of its work`;
+      note(this.#context.terminal, `${REASONS[reason]}, but ${why}: waiting for it to reach its own --timeout`);
+      return await this.#afterOwnEnd(child, (await this.#follow(child, () => undefined)).jobs, jobs.filter(hasProblem));
+    }
+    if (reason === "timeout" || jobs.some((state) => isHopeless(state) && this.#isProven(state)))
+      return await this.#stop(child, jobs, reason);
     this.#report(await this.#suspectsIn(jobs), reason);
-    const why = `SIGTERM would kill helm ${helm.subcommand} in the middle of its work`;
-    note(this.#context.terminal, `${REASONS[reason]}, but ${why}: waiting for it to reach its own --timeout`);
-    const last = await this.#follow(child, () => undefined);
+    const why = `nothing shows that it belongs to ${child.name}`;
+    note(this.#context.terminal, `${REASONS[reason]}, but ${why}: to stop for such a Job, pass its name or -l`);
+    const last = await this.#follow(child, (seen) => this.#reasonToGiveUp(seen.filter((one) => this.#isProven(one))));
+    if (last.reason) return await this.#stop(child, last.jobs, last.reason);
     return await this.#afterOwnEnd(child, last.jobs, jobs.filter(hasProblem));
   }
 
+  /** Whether the Job is known to be the command's. Another pipeline may create Jobs in the same namespace. */
+  #isProven(state: JobState): boolean {
+    const { names, selector } = this.#request;
+    return isOwn(state) && (names.length > 0 || selector !== undefined || isOfRelease(state, this.#command.helm));
+  }
+
   #reasonToGiveUp(jobs: readonly JobState[]): Reason | undefined {
-    const isHopeless = jobs.filter(isOwn).some((state) => hasFailed(state) || isStuckForGood(state));
-    if (this.#request.failFast && isHopeless) return "problem";
+    if (this.#request.failFast && jobs.filter(isOwn).some(isHopeless)) return "problem";
     return this.#observer.isLate() ? "timeout" : undefined;
   }
 
@@ -158,7 +171,7 @@ class CommandWait {
 
   /** Waits for the named Jobs after the command succeeded, because commands such as `kubectl apply` don't. */
   async #awaitNamedJobs(child: Child, jobs: readonly JobState[]): Promise<number> {
-    const { names, namespace } = this.#request;
+    const { names } = this.#request;
     const { terminal } = this.#context;
     const { kubectl } = this.#command;
     const output = (await child.output) ?? "";
@@ -173,12 +186,9 @@ class CommandWait {
     this.#awaited.commandHasEnded(existing);
     const awaited = this.#awaited.list();
     const absent = names.filter((name) => !awaited.some((state) => state.name === name));
-    for (const name of absent) {
-      if (unseen.has(name)) terminal.err(errorText(this.#unseenJobError(name, child), false));
-      else warn(terminal, `${child.name} exited, and there is no Job ${namespace}/${name} to wait for`);
-    }
+    for (const name of absent) terminal.err(errorText(this.#absentJobError(name, child, unseen.has(name)), false));
     const code = awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
-    return code === EXIT.success && absent.some((name) => unseen.has(name)) ? EXIT.failure : code;
+    return code === EXIT.success && absent.length > 0 ? EXIT.failure : code;
   }
 
   /** Whether kubectl has reported a Job that the watch has not shown. */
@@ -187,12 +197,14 @@ class CommandWait {
     return reported === "exists" && !this.#awaited.hasSeen(name);
   }
 
-  #unseenJobError(name: string, child: Child): StalewatchError {
-    return new StalewatchError(
-      "JOB_NOT_FOUND",
-      `${child.name} reported the Job ${name}, but wait did not see it in namespace ${this.#request.namespace}, so its result is unknown`,
-      "if the manifest uses a different namespace, pass it with -n",
-    );
+  #absentJobError(name: string, child: Child, wasReported: boolean): StalewatchError {
+    const { namespace } = this.#request;
+    const problem = wasReported
+      ? `${child.name} reported the Job ${name}, but wait did not see it in namespace ${namespace}`
+      : `${child.name} exited, and there is no Job ${namespace}/${name} to wait for`;
+    const remedy = "if the Job is in a different namespace, pass that with -n";
+    const ifOptional = wasReported ? "" : ". If it is optional, select it with -l instead of by name";
+    return new StalewatchError("JOB_NOT_FOUND", `${problem}, so its result is unknown`, remedy + ifOptional);
   }
 
   /**
@@ -239,6 +251,10 @@ function isOwn({ otherParty }: JobState): boolean {
 
 function hasFailed({ outcome }: JobState): boolean {
   return outcome === "failed";
+}
+
+function isHopeless(state: JobState): boolean {
+  return hasFailed(state) || isStuckForGood(state);
 }
 
 function hasProblem(state: JobState): boolean {

@@ -1,8 +1,8 @@
 // Tells a command's own Jobs from other Jobs in the same namespace.
 //
 // Suppose that a CronJob's run, or another release's hook, fails during `helm upgrade shop`. That mustn't abort the
-// upgrade. Hooks don't carry Helm's release annotation, so we can't prove that a Job is ours. We assume that it is,
-// unless an owner, another release's name or a GitOps tool's label says otherwise.
+// upgrade. An owner, another release's name or a GitOps tool's label shows that a Job is someone else's, and our
+// release's name shows that it's ours. A Job without any of these is reported, but doesn't stop the command.
 import type { DeepReadonly, KubeObject } from "../../../library/kube/index.ts";
 import { annotationNames } from "../../../cluster/objects/index.ts";
 import type { JobState } from "../steps.ts";
@@ -23,19 +23,28 @@ const TOOL_MARKS: Readonly<Record<string, string>> = {
 };
 
 /** Returns who else the Job belongs to, such as `release billing`, or undefined if it may be the command's. */
-export function otherPartyOf({ job, pods }: JobState, helm: HelmCall | undefined): string | undefined {
+export function otherPartyOf(state: JobState, helm: HelmCall | undefined): string | undefined {
+  const { job } = state;
   if (!job) return undefined;
   const { ownerReferences = [], labels, annotations } = job.metadata;
   const [owner] = ownerReferences;
   const mayBeRunByCommand = !helm && annotations?.[annotationNames.createdByUser] !== undefined;
   if (owner && !mayBeRunByCommand) return `${owner.kind} ${owner.name}`;
   if (!helm) return undefined;
-  // Some charts label only the pod template.
-  const release = annotations?.[RELEASE_ANNOTATION] ?? releaseLabelIn([job, ...pods.slice(0, 1)]);
+  const release = releaseOf(state);
   if (release !== undefined && helm.release !== undefined) {
     return release === helm.release ? undefined : `release ${release}`;
   }
   return Object.entries(TOOL_MARKS).find(([mark]) => (labels?.[mark] ?? annotations?.[mark]) !== undefined)?.[1];
+}
+
+export function isOfRelease(state: JobState, helm: HelmCall | undefined): boolean {
+  return helm?.release !== undefined && releaseOf(state) === helm.release;
+}
+
+/** Hooks lack Helm's annotation, and some charts label only the pod template. */
+function releaseOf({ job, pods }: JobState): string | undefined {
+  return job && (job.metadata.annotations?.[RELEASE_ANNOTATION] ?? releaseLabelIn([job, ...pods.slice(0, 1)]));
 }
 
 function releaseLabelIn(objects: readonly DeepReadonly<KubeObject>[]): string | undefined {

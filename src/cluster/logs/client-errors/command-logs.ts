@@ -14,7 +14,6 @@ import { copyLog, type LogFiles, type LogReadOptions, type LogSink, requestLog }
 import { MAX_LINES } from "../excerpt/tail.ts";
 
 /** docs/reference/controllers.md states these limits. */
-const MAX_LOGS = 50;
 const MAX_BYTES = 8 * 2 ** 20;
 /** The logs of healthy programs share these. */
 const HEALTHY_BYTES = 48 * 2 ** 20;
@@ -48,7 +47,7 @@ export class CommandLogs implements ControllerLogs {
   async read(logs: readonly WantedLog[], options: CommandLogOptions): Promise<void> {
     const all = [...wantedByRun(logs).values()];
     const troubled = all.filter(({ isTroubled }) => isTroubled);
-    const wantedLogs = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
+    const wantedLogs = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)];
     const { transport, now } = options;
     if ("copyLog" in transport) await Promise.all(wantedLogs.map((wanted) => this.#readFile(wanted, transport, now)));
     else await this.#readCluster(wantedLogs, { ...options, transport });

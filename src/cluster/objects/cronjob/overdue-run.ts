@@ -92,6 +92,8 @@ export interface OverdueRun {
   readonly uncertainUntilMs: number | undefined;
   /** The latest time at which the schedule may have been edited. Set while that could mean the run was never due. */
   readonly editedByMs: number | undefined;
+  /** From then until that time, we can't tell whether it was missed. Infinite if there is no such doubt. */
+  readonly undecidedFromMs: number;
   /** Whether it is due later in another zone in which the controller may run. */
   readonly isZoneUncertain: boolean;
   /** Whether it is overdue in every possible zone of the controller, at the latest at `uncertainUntilMs`. */
@@ -106,15 +108,21 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
   const { graceMs, skippedMs } = chooseGrace(facts, dueMs);
+  const allowedMs = isBlocked(cronJob) ? allowForActiveRun(facts, dueMs) : graceMs;
+  const { isInDoubt, ...uncertainty } = assessUncertainty(facts, from.sinceMs, dueMs, now);
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    graceMs: isBlocked(cronJob) ? allowForActiveRun(facts, dueMs) : graceMs,
-    ...assessUncertainty(facts, from.sinceMs, dueMs, now),
+    graceMs: allowedMs,
+    ...uncertainty,
+    undecidedFromMs: isInDoubt ? dueMs + allowedMs : Number.POSITIVE_INFINITY,
     skippedMs,
   };
 }
 
-type Uncertainty = Pick<OverdueRun, "uncertainUntilMs" | "editedByMs" | "isZoneUncertain" | "isCertain">;
+type Uncertainty = Pick<OverdueRun, "uncertainUntilMs" | "editedByMs" | "isZoneUncertain" | "isCertain"> & {
+  /** False for an edit that has evidently changed the schedule, because the last run no longer fits it. */
+  readonly isInDoubt: boolean;
+};
 
 /** Returns what makes it uncertain that a run was due: an edit that we didn't see, and the controller's time zone. */
 function assessUncertainty(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Uncertainty {
@@ -128,6 +136,7 @@ function assessUncertainty(facts: CronJobFacts, fromMs: number, dueMs: number, n
   return {
     uncertainUntilMs: zoneMarginMs > 0 || editedByMs !== undefined ? sureMs : undefined,
     editedByMs: now < sureMs ? editedByMs : undefined,
+    isInDoubt: editedByMs === undefined ? zoneMarginMs > 0 : Number.isFinite(edit?.plausibleUntilMs),
     isZoneUncertain: zoneMarginMs > 0,
     isCertain: !facts.isZoneGuessed && zoneMarginMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
   };

@@ -32,6 +32,9 @@ const ASK_AGAIN_MS = 3_600_000;
 const FIRST_RETRY_MS = 35_000;
 /** The average gap between any two retries, so that many unreadable types don't add up to a flood of requests. */
 const RETRY_GAP_MS = 2_000;
+/** How soon, on average, a new permission takes effect. With hundreds of types, the gap between two requests decides. */
+const ASK_PERMISSION_MS = 300_000;
+const PERMISSION_GAP_MS = 1_000;
 /** The time limit for one counting request, starting when it's first sent. */
 const ASK_TIMEOUT_MS = 10_000;
 /** How often `run` reconsiders the slots if nothing wakes it. */
@@ -72,8 +75,8 @@ interface SlotCandidate {
  *
  * Suppose that a cloud provider's operator installs 900 CRDs, of which a dozen are in use. We count each type's objects
  * with a `limit=1` list, and give the slots to that dozen first. Empty types get the rest, and give way when another
- * type turns out to have objects. A type that is forbidden, too large or left without a slot is counted again about
- * hourly, and an unreadable one sooner. A type is forgotten when `setCandidates` omits it.
+ * type turns out to have objects. A type that is too large or left without a slot is counted again about
+ * hourly, and a forbidden or unreadable one sooner. A type is forgotten when `setCandidates` omits it.
  */
 export class WatchSlots {
   readonly #options: WatchSlotsOptions;
@@ -269,13 +272,15 @@ export class WatchSlots {
     const isUnreadable = exclusion.reason === "unreadable";
     const since = watchedMs < MAX_FAILING_MS ? candidate.failure?.since : undefined;
     candidate.failure = isUnreadable ? { message: exclusion.message, since: since ?? clock.now() } : undefined;
-    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, exclusion) : ASK_AGAIN_MS);
+    candidate.askAt = this.#after(this.#nextRetryMs(candidate, exclusion));
     candidate.exclusion = exclusion;
     candidate.objects = candidate.watch = undefined;
     watch?.stop.abort();
   }
 
-  #nextRetryMs(candidate: SlotCandidate, { message }: Exclusion): number {
+  #nextRetryMs(candidate: SlotCandidate, { reason, message }: Exclusion): number {
+    if (reason === "forbidden") return Math.max(ASK_PERMISSION_MS, PERMISSION_GAP_MS * this.#candidates.size);
+    if (reason !== "unreadable") return ASK_AGAIN_MS;
     const { watch, retryMs } = candidate;
     const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
     if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);

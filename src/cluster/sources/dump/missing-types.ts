@@ -31,6 +31,9 @@ export function noteMissingForCronJobs(dump: Dump, name: string): void {
   }
   if (!dump.covers(resources.jobs)) {
     noteAbsent(dump, name, resources.jobs, "there are no Jobs, so the results of runs are not known");
+  } else if (!dump.covers(resources.pods) && dump.snapshot.listDecodable(resources.jobs).some(countsPods)) {
+    const message = "there are no pods, so a stuck run cannot be detected: add pods to the dump";
+    dump.unread.addAbsent(resources.pods, `${name}: ${message}`, true);
   }
 }
 

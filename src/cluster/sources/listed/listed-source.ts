@@ -22,12 +22,13 @@ import {
   resourceName,
   resources,
 } from "../../../library/kube/index.ts";
+import { isWatchCacheBehind } from "../../../lag/index.ts";
 import { followScheduleWrites, type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
 import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { SavedSource } from "../saved-source.ts";
 import { cachedScope, eachNamespace } from "../scopes.ts";
-import type { KnownLeases, SourceInfo } from "../source.ts";
+import type { KnownLeases, ServerLag, SourceInfo } from "../source.ts";
 import { UnreadParts } from "../unread.ts";
 import { type DigestFilter, WatchedDigests } from "../watched/watched-digests.ts";
 import { ListedDiscovered, type TypesProgress } from "./listed-discovered.ts";
@@ -46,6 +47,9 @@ export interface ListedOptions extends Partial<OwnerOptions>, DigestFilter {
   readonly onTypes?: (progress: TypesProgress) => void;
 }
 
+/** Each type has a watch cache of its own. Most controllers read one of these. */
+const PROBED_TYPES: readonly Resource[] = [resources.pods, resources.jobs, resources.deployments];
+
 /** The source of a command that reads a cluster once. Each `read` method lists more types. Requested types are watched until disposal. */
 export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly namespaces: readonly string[];
@@ -58,7 +62,9 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly #discovery: Discovery;
   readonly #discovered: ListedDiscovered;
   readonly #notes: string[] = [];
-  readonly #startedAtMonotonic: number;
+  /** Stands for the start, because the clock only has the cluster's time from then on. */
+  #firstResponseAt: number | undefined;
+  #isServerBehind = false;
   #leases: KnownLeases | undefined;
 
   constructor(options: ListedOptions) {
@@ -67,7 +73,6 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     const env = (this.env = resolveEnv(options.env));
     this.#options = options;
     this.namespaces = namespaces;
-    this.#startedAtMonotonic = env.clock.monotonic();
     this.ownerRules = [...ownerRules];
     this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
     followScheduleWrites(this.client);
@@ -76,9 +81,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, discovered, env });
   }
 
-  /** Counted back from the present, because the clock only has the cluster's time after the first response. */
   get startedAt(): number {
-    return this.now() - Math.round(this.env.clock.monotonic() - this.#startedAtMonotonic);
+    return this.#firstResponseAt ?? this.now();
   }
 
   now(): number {
@@ -96,6 +100,27 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   describe(): SourceInfo {
     const outage = outageOf(this.#options.cluster, this.env.clock);
     return outage?.until === null ? { outage } : {};
+  }
+
+  override serverLag(): ServerLag {
+    return this.#isServerBehind
+      ? { atMostMs: Infinity, problem: "the API server's watch cache is behind etcd" }
+      : super.serverLag();
+  }
+
+  /** Asks whether the API server is delivering changes late, which looks just like stopped controllers. Rejects only after an abort. */
+  async probeServer(): Promise<void> {
+    const { client, env, namespaces } = this;
+    await this.#inTime(async (signal) => {
+      const probes = PROBED_TYPES.map(
+        (resource) =>
+          isWatchCacheBehind(
+            { client, resource, scope: omitUndefined({ namespace: namespaces[0] }), clock: env.clock },
+            signal,
+          ).catch(() => false), // Without proof, the findings stand.
+      );
+      this.#isServerBehind = (await Promise.all(probes)).includes(true);
+    });
   }
 
   override leases(): KnownLeases {
@@ -141,6 +166,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       const scope =
         fieldSelector === undefined ? cachedScope(type, namespace) : omitUndefined({ namespace, fieldSelector });
       for await (const page of this.client.list(type, { ...scope, signal })) {
+        this.#firstResponseAt ??= this.now();
         pages.push(page);
         this.#options.onPage?.(type, page);
       }
@@ -231,6 +257,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await this.#inTime(async (signal) => {
       // Fails early with an error that would otherwise appear once per type.
       await this.client.serverVersion(signal);
+      this.#firstResponseAt ??= this.now();
       await this.digests.update(this.#discovery.latest ?? (await this.#discovery.read(signal)), signal);
       await this.digests.whenSettled(signal);
     });

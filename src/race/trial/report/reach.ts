@@ -1,6 +1,6 @@
 // Reports how far the program got with the samples when nothing was delayed.
 //
-// If every sample fails for lack of cloud credentials, and the operator only ever writes their status, it never reaches
+// If every sample fails or waits for cloud credentials, and the operator only ever writes their status, it never reaches
 // the code that could race. Finding no race then proves nothing, and the report must say so.
 import { summarizeLine } from "../../../formats/log-lines/index.ts";
 import { isNamedIn, lastingErrorsIn } from "../judge/lasting-errors.ts";
@@ -16,10 +16,11 @@ export function describeReach(
   const errors = lastingErrorsIn(runs);
   const samples = (runs.at(-1)?.samples ?? []).map((sample, index): SampleState => {
     const failed = runs.every((run) => run.samples[index]?.failed === true);
-    return { ...sample, failed, hasLastingError: isNamedIn(errors, sample.name) };
+    const unfinished = runs.every((run) => run.samples[index]?.unfinished === true);
+    return { ...sample, failed, unfinished, hasLastingError: isNamedIn(errors, sample.name) };
   });
   const oneOfEach = new Map(errors.map(({ shape, text }) => [shape, summarizeLine(text).replace(/^error: /, "")]));
-  const areAllStuck = samples.length > 0 && samples.every(({ failed, hasLastingError }) => failed || hasLastingError);
+  const areAllStuck = samples.length > 0 && samples.every((one) => one.failed || one.unfinished || one.hasLastingError);
   return {
     samples,
     lastingErrors: [...oneOfEach.values()].slice(0, MAX_ERRORS),
@@ -27,9 +28,11 @@ export function describeReach(
   };
 }
 
+/** Most operators add their finalizer before they do anything else, so that is no work either. */
 function hasWrittenOnlyStatus(run: RunRecord): boolean {
   const scenarioUids = new Set(run.writes.filter(({ actor }) => actor === "scenario").map(({ uid }) => uid));
   return programWrites(run).every(
-    ({ uid, fields }) => scenarioUids.has(uid) && fields?.every((field) => /^status\b/.test(field)) === true,
+    ({ uid, fields }) =>
+      scenarioUids.has(uid) && fields?.every((field) => /^(?:status|metadata\.finalizers)\b/.test(field)) === true,
   );
 }

@@ -10,6 +10,8 @@ export interface ObjectState {
   /** What the status says about a failure, or about what is still missing. Empty if it says nothing. */
   readonly message: string;
   readonly failed: boolean;
+  /** Whether its status says that the work has not been done yet. */
+  readonly unfinished: boolean;
 }
 
 export interface RecordedSample extends ObjectState {
@@ -20,6 +22,8 @@ export interface RecordedSample extends ObjectState {
 /** The last word of a field that says how far an object is, as in `phase`, `lifecycleState` or `PostgresClusterStatus`. */
 const PHASE_NAME = /\b(?:phase|state|stage|status)$/;
 const FAILURE = /(?<!\b(?:no|not|without) )\b(?:failed|failure|errors?|errored|invalid)\b/;
+const UNFINISHED =
+  /\b(?:pending|waiting|blocked|queued|unknown|initializing|creating|provisioning|progress(?:ing)?|reconciling|not ready)\b/;
 /** The conditions that sum up an object. */
 const SUMMARIES: ReadonlySet<unknown> = new Set(["Ready", "Available", "Succeeded", "Reconciled", "Synced"]);
 const MESSAGE_FIELDS: readonly string[] = ["error", "message", "phaseReason", "reason"];
@@ -38,6 +42,7 @@ export function stateOf(object: Json): ObjectState {
     ],
     message: masked(messages.find(isText) ?? ""),
     failed: failure !== undefined || phases.some(([, value]) => namesFailure(value)),
+    unfinished: unmet !== undefined || phases.some(([, value]) => UNFINISHED.test(wordsOf(value))),
   };
 }
 
