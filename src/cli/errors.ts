@@ -1,4 +1,4 @@
-import { messageOf, oneLine, similarName, stackOf, StalewatchError, type Verdict } from "../library/base/index.ts";
+import { messageOf, oneLine, similarName, stackOf, StalewatchError, type Conclusion } from "../library/base/index.ts";
 
 /** Exit codes of all commands. */
 export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2; readonly found: 10 } = {
@@ -9,7 +9,7 @@ export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2
   found: 10,
 };
 
-export const EXIT_FOR: Readonly<Record<Verdict, number>> = {
+export const EXIT_FOR: Readonly<Record<Conclusion, number>> = {
   problem: EXIT.found,
   fine: EXIT.success,
   unknown: EXIT.failure,

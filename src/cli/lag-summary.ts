@@ -1,4 +1,4 @@
-import { type Evidence, oneLine, pluralize, type Verdict, verdictOf } from "../library/base/index.ts";
+import { type Evidence, oneLine, pluralize, type Conclusion, conclusionOf } from "../library/base/index.ts";
 import { NEVER_READS_SECRETS } from "../library/kube/index.ts";
 import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../library/status/index.ts";
 import { isMeasured, type TargetView } from "../lag/targets/index.ts";
@@ -91,14 +91,14 @@ export function summaryOf(measurement: Measurement): string {
     .map(({ name }) => name) ?? ["the sidecar's targets"];
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
-    `${chooseHeadline(verdictOf(lagEvidence(measurement)), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
+    `${chooseHeadline(conclusionOf(lagEvidence(measurement)), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
     ...(covered.length > 0 && !report.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;
 }
 
-function chooseHeadline(conclusion: Verdict, caches: readonly CacheView[]): string {
+function chooseHeadline(conclusion: Conclusion, caches: readonly CacheView[]): string {
   if (conclusion === "unknown") return "Cannot determine whether caches are stale";
   if (conclusion === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
   const { length: stale } = caches.filter(isStale);

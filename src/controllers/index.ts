@@ -11,7 +11,7 @@
 // times, and page/ renders the status page.
 //
 // The sidecar keeps watching the cluster, whereas a command usually reads it once (`isOnce`).
-export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasProblem } from "./report.ts";
+export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasProblem, isInDoubt } from "./report.ts";
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";

@@ -1,7 +1,7 @@
 import { omitUndefined, pluralize } from "../library/base/index.ts";
 import { WHY_NO_LOG } from "../cluster/findings/index.ts";
 import type { ServerLag } from "../cluster/sources/index.ts";
-import { type ControllersReport, type ControllerView, hasProblem } from "./report.ts";
+import { type ControllersReport, type ControllerView, hasProblem, isInDoubt } from "./report.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
@@ -44,20 +44,15 @@ export interface PageController extends Pick<
 }
 
 /** `forbidden` are the types that the sidecar tries to watch, but that its role doesn't cover. */
-export function controllersState(
-  report: ControllersReport,
-  serverLag: ServerLag,
-  forbidden: readonly string[],
-): ControllersState {
+export function controllersState(report: ControllersReport, serverLag: ServerLag): ControllersState {
   const isServerLate = serverLag.problem !== undefined;
   const { controllers, notes, unread, outage, checked, unchecked } = report;
-  const uncovered = new Set([...forbidden, ...unchecked.map(({ type }) => type)]);
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
     const coverage = typeCoverage({ checked, unchecked: unexplained });
     const listed = controllers.map((view) =>
-      pageController(view.status === "unknown" ? { ...view, why: "" } : view, uncovered),
+      pageController(view.status === "unknown" ? { ...view, why: "" } : view, unchecked),
     );
     return { controllers: { listed, notes, coverage, isServerLate } };
   }
@@ -66,7 +61,7 @@ export function controllersState(
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
   return {
     controllers: {
-      listed: controllers.map((view) => pageController(view, uncovered)),
+      listed: controllers.map((view) => pageController(view, unchecked)),
       notes: [...others, ...notes, ...unreadLogs(controllers)],
       coverage,
       isServerLate,
@@ -84,7 +79,7 @@ function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
 }
 
 /** Drops ages and rates, which would change the state all the time. */
-function pageController(view: ControllerView, uncovered: ReadonlySet<string>): PageController {
+function pageController(view: ControllerView, unchecked: ControllersReport["unchecked"]): PageController {
   const { name, program, status, why, resources, waiting, finding, evidence, log, noLog, observations } =
     withShownName(view);
   return {
@@ -100,7 +95,7 @@ function pageController(view: ControllerView, uncovered: ReadonlySet<string>): P
     ...(finding && omitUndefined({ log, noLog })),
     ...omitUndefined({ observations }),
     hasProblem: hasProblem(view),
-    isInDoubt: status === "unknown" && !resources.some((type) => uncovered.has(type)),
+    isInDoubt: isInDoubt(view, unchecked),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {
       const { ageSeconds: _, ageUpperBoundSeconds: __, ...rest } = object;

@@ -150,3 +150,11 @@ export interface ControllerFinding extends FindingCore {
 export function hasProblem({ status, finding }: Pick<ControllerView, "status" | "finding">): boolean {
   return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
 }
+
+/**
+ * Whether the controller's unknown status stands in the way of an all-clear. It doesn't if its type is reported as
+ * unchecked, because only the caller knows whether that type was part of the question.
+ */
+export function isInDoubt({ status, resources }: ControllerView, unchecked: readonly Unchecked[]): boolean {
+  return status === "unknown" && !unchecked.some(({ type }) => resources.includes(type));
+}

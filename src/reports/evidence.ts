@@ -4,7 +4,7 @@
 // whose question is wider than the report, such as a user who may read only one namespace, adds that gap to `unread`.
 import { type Evidence, oneLine, pluralize } from "../library/base/index.ts";
 import { resources } from "../library/kube/index.ts";
-import { type ControllersReport, type ControllerView, hasProblem } from "../controllers/index.ts";
+import { type ControllersReport, hasProblem, isInDoubt } from "../controllers/index.ts";
 import { changesExitCode } from "../cluster/findings/index.ts";
 import { pluralOf, type ReportBase } from "../cluster/sources/index.ts";
 import { type CronJobsReport, isFailing } from "../jobs/cronjobs/index.ts";
@@ -49,11 +49,7 @@ export function cronJobsEvidence(report: CronJobsReport): Evidence {
 
 export function controllersEvidence(report: ControllersReport): Evidence {
   const { controllers, selector, unchecked } = report;
-  const reasons = new Map(unchecked.map(({ type, reason }) => [type, reason]));
-  // Whether such a type was part of the question is for the caller to say. For a sidecar, it's just not covered.
-  const isUnchecked = ({ resources: own, waiting }: ControllerView): boolean =>
-    own.some((type) => reasons.get(type) === (waiting > 0 ? "no-times" : "unreadable"));
-  const unknown = controllers.filter((row) => row.status === "unknown" && !isUnchecked(row));
+  const unknown = controllers.filter((row) => isInDoubt(row, unchecked));
   return {
     hasProblem: controllers.some(hasProblem),
     unknowns: [

@@ -1,8 +1,11 @@
-import type { Clock } from "../library/base/index.ts";
+import { type Clock, concluded, type Evidence } from "../library/base/index.ts";
 import type { Part } from "../library/process/index.ts";
 import { controllerStatus, type Undated } from "../library/status/index.ts";
-import { controllersState } from "../controllers/index.ts";
+import { type ControllersQuery, type ControllersReport, controllersState } from "../controllers/index.ts";
 import { cronJobsState } from "../jobs/cronjobs/page/index.ts";
+import type { CronJobsReport } from "../jobs/cronjobs/index.ts";
+import { type ObjectFilter, sortedByType, type Unchecked } from "../cluster/sources/index.ts";
+import { controllersEvidence, cronJobsEvidence, jobsEvidence } from "../reports/index.ts";
 import type { Finding } from "../cluster/findings/index.ts";
 import { CachedCounts, type JobsReport, type JobsQuery } from "../jobs/index.ts";
 import { type TargetsReport, targetView, type TargetView } from "../lag/targets/index.ts";
@@ -23,13 +26,16 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
     const report = monitor.current().jobs(query, counts);
     return logs && query.logs ? { ...report, findings: withKeptLogs(report.findings), keepsLogs: true } : report;
   };
+  const cronJobs = ({ selector }: ObjectFilter): CronJobsReport => monitor.current().cronJobs({ selector });
+  const controllers = (query: ControllersQuery): ControllersReport =>
+    withinRole(monitor.current().controllers(query), source.digests.forbiddenTypes());
   return [
     {
       routes: { targets: (): Undated<TargetsReport> => ({ targets: targets() }) },
       pageState: () => targetsState(targets()),
     },
     {
-      routes: { jobs },
+      routes: { jobs: withConclusion(jobs, jobsEvidence) },
       pageState() {
         const features = monitor.current();
         return features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false })));
@@ -38,19 +44,34 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
     { ...controllerStatus(caches, clock), readyz: cacheChecks(source, options, clock) },
     { pageState: () => ({ unconfirmedCache: catchingUp.unconfirmed(caches.caches()) }) },
     {
-      routes: { cronjobs: ({ selector }) => monitor.current().cronJobs({ selector }) },
-      pageState: () => cronJobsState(monitor.current().cronJobs({}).cronJobs),
+      routes: { cronjobs: withConclusion(cronJobs, cronJobsEvidence) },
+      pageState: () => cronJobsState(cronJobs({}).cronJobs),
     },
     {
-      routes: {
-        controllers: ({ limit, namespaces }) => monitor.current().controllers({ limit, namespaces }),
-      },
-      pageState: () =>
-        controllersState(
-          monitor.current().controllers({ limit: Infinity }),
-          source.serverLag(),
-          source.digests.forbiddenTypes(),
-        ),
+      routes: { controllers: withConclusion(controllers, controllersEvidence) },
+      pageState: () => controllersState(controllers({ limit: Infinity }), source.serverLag()),
     },
   ];
+}
+
+function withConclusion<Q, A extends object>(
+  ask: (query: Q) => A,
+  evidenceOf: (report: A) => Evidence,
+): (query: Q) => A {
+  return (query) => {
+    const report = ask(query);
+    return concluded(report, evidenceOf(report));
+  };
+}
+
+/** The sidecar's role says what it's meant to check, so the `forbidden` types are not covered, rather than unknown. */
+function withinRole(report: ControllersReport, forbidden: readonly string[]): ControllersReport {
+  const isForbidden = ({ what }: ControllersReport["unread"][number]): boolean => forbidden.includes(what);
+  const messages = new Map(report.unread.filter(isForbidden).map(({ what, message }) => [what, message]));
+  const uncovered = Array.from(messages, ([type, message]): Unchecked => ({ type, reason: "forbidden", message }));
+  return {
+    ...report,
+    unread: report.unread.filter((part) => !isForbidden(part)),
+    unchecked: sortedByType(report.unchecked, uncovered),
+  };
 }

@@ -147,9 +147,9 @@ async function lagFrom(gap: Gap): Promise<string> {
   return `--sidecar=${await serveWith(gap, /targets/, (_, response) => response.end(JSON.stringify(body)))}`;
 }
 
-  // tune would retry a 504 for 15 seconds, but not Prometheus's own timeout.
-  const timedOut: RequestListener = (_, response) =>
-    response.writeHead(503).end('{"errorType":"timeout","error":"slow"}');
+// tune would retry a 504 for 15 seconds, but not Prometheus's own timeout.
+const timedOut: RequestListener = (_, response) =>
+  response.writeHead(503).end('{"errorType":"timeout","error":"slow"}');
 
 async function tuneFrom(gap: Gap): Promise<string> {
   const history = scrapes(200, () => ({ adds: 30 })).slice(-40);

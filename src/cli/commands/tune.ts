@@ -4,13 +4,7 @@
 // - With --sidecar, it asks a running controller for its own recommendation, and recomputes that if flags change an
 //   input.
 // - With neither, it plans from the flags alone.
-import {
-  concluded,
-  formatDuration,
-  oneLine,
-  pluralize,
-  systemClock,
-} from "../../library/base/index.ts";
+import { concluded, formatDuration, oneLine, pluralize, systemClock } from "../../library/base/index.ts";
 import type { SyncPeriodReport } from "../../library/status/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import type { PromSeries } from "../../lag/targets/index.ts";

@@ -5,7 +5,7 @@ import {
   formatDuration,
   isRecord,
   messageOf,
-  type Verdict,
+  type Conclusion,
 } from "../../library/base/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import { ASSET_VARIABLES, type SecretValues, type TrialPlace } from "../../race/local/index.ts";
@@ -81,7 +81,7 @@ export function raceEvidence(result: {
 }
 
 /** Masks what comes from the cluster. */
-export async function printResult(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<Verdict> {
+export async function printResult(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<Conclusion> {
   const { settings, terminal, secrets } = started;
   const races = result.races.map((race) => ({
     ...withMaskedTexts(race, secrets),

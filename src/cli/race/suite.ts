@@ -10,7 +10,7 @@ import {
   titleOf,
 } from "../../race/suite/index.ts";
 import { fitsGlob } from "../../race/trial/index.ts";
-import { concluded, formatDuration, oneLine, type Verdict } from "../../library/base/index.ts";
+import { concluded, formatDuration, oneLine, type Conclusion } from "../../library/base/index.ts";
 import type { Context } from "../commands/definition.ts";
 import { EXIT_FOR } from "../errors.ts";
 import { print } from "../output.ts";
@@ -68,7 +68,7 @@ export async function reportSuite(result: SuiteResult, started: SuiteInvocation)
   return EXIT_FOR[conclusion];
 }
 
-async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<Verdict> {
+async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<Conclusion> {
   const { settings, words, terminal, secrets } = started;
   const races = result.races.map((race) => {
     const flags = ["--tests", "--resource", race.delayed, "--delay", formatDuration(race.delaySeconds * 1_000)];

@@ -5,7 +5,7 @@
 import type { NextStep } from "../../cluster/findings/index.ts";
 import { aligned, stepLines } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
-import { formatDuration, oneLine, pluralize, verdictOf } from "../../library/base/index.ts";
+import { formatDuration, oneLine, pluralize, conclusionOf } from "../../library/base/index.ts";
 import {
   type ControllersReport,
   type ControllerView,
@@ -238,7 +238,7 @@ function renderSummary(report: ControllersReport, selected: readonly string[], i
 
 function chooseVerdict(report: ControllersReport): string {
   const { controllers } = report;
-  const conclusion = verdictOf(controllersEvidence(report));
+  const conclusion = conclusionOf(controllersEvidence(report));
   const { length: problems } = controllers.filter(hasProblem);
   if (conclusion === "problem")
     return `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;

@@ -1,4 +1,4 @@
-import { oneLine, pluralize, type Verdict, verdictOf } from "../../library/base/index.ts";
+import { oneLine, pluralize, type Conclusion, conclusionOf } from "../../library/base/index.ts";
 import { type CronJobsReport, type CronJobSummary, isFailing } from "../../jobs/cronjobs/index.ts";
 import { cronJobsEvidence } from "../../reports/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
@@ -46,14 +46,14 @@ export function cronJobsListing(
 
 function renderSummary(report: CronJobsReport, namespaces: readonly string[]): string {
   const { cronJobs, unread, selector } = report;
-  const conclusion = verdictOf(cronJobsEvidence(report));
+  const conclusion = conclusionOf(cronJobsEvidence(report));
   if (cronJobs.length > 0) return `${chooseHeadline(conclusion, cronJobs)}${notRead(unread)}\n`;
   if (selector !== undefined && !mayHideFindings(unread)) return `${noMatch("CronJobs", selector, namespaces)}.\n`;
   if (conclusion === "unknown") return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
   return `No CronJobs found${inNamespaces(namespaces)}.\n`;
 }
 
-function chooseHeadline(conclusion: Verdict, cronJobs: readonly CronJobSummary[]): string {
+function chooseHeadline(conclusion: Conclusion, cronJobs: readonly CronJobSummary[]): string {
   if (conclusion === "fine") return "No CronJob needs attention.";
   if (conclusion === "unknown") {
     const late = cronJobs.filter(({ undecided }) => undecided).map(({ namespace, name }) => `${namespace}/${name}`);

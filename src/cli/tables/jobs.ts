@@ -3,7 +3,7 @@
 //
 // The summary mustn't give a false all-clear. If something important couldn't be read, it says "Cannot determine", and
 // for an empty namespace, which may be misspelled, it says "No Jobs found" instead of "No stuck Jobs found".
-import { oneLine, pluralize, verdictOf } from "../../library/base/index.ts";
+import { oneLine, pluralize, conclusionOf } from "../../library/base/index.ts";
 import { keyOf } from "../../library/kube/index.ts";
 import type { JobsReport } from "../../jobs/index.ts";
 import { jobsEvidence } from "../../reports/index.ts";
@@ -82,7 +82,7 @@ function renderSummary(report: JobsReport, namespaces: readonly string[]): strin
   const { findings, objects, unread, selector } = report;
   const { jobs = 0, pods = 0 } = objects;
   const summary = `${renderCounts(report)}${renderOthers(report)}.${renderPending(report)}${notRead(unread)}\n`;
-  const conclusion = verdictOf(jobsEvidence(report));
+  const conclusion = conclusionOf(jobsEvidence(report));
   if (conclusion === "problem") return summary;
   if (selector !== undefined && jobs === 0 && !mayHideFindings(unread))
     return `${noMatch("Jobs", selector, namespaces)}.${notRead(unread)}\n`;

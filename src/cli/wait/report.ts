@@ -1,4 +1,4 @@
-import { formatDuration, oneLine, verdictOf } from "../../library/base/index.ts";
+import { formatDuration, oneLine, conclusionOf } from "../../library/base/index.ts";
 import type { NextStep } from "../../cluster/findings/index.ts";
 import { EXIT_FOR } from "../errors.ts";
 import { titled } from "../output.ts";
@@ -36,7 +36,7 @@ export function exitCodeOf(jobs: readonly JobState[]): number {
   const open = jobs.filter(({ outcome }) => outcome !== "succeeded");
   const hasProblem = open.some((state) => state.outcome === "failed" || isBlocked(state));
   const unknowns = jobs.length === 0 ? ["no Job was found"] : open.map(({ name }) => `Job ${name} has not succeeded`);
-  return EXIT_FOR[verdictOf({ hasProblem, unknowns })];
+  return EXIT_FOR[conclusionOf({ hasProblem, unknowns })];
 }
 
 export function isBlocked({ outcome, finding, isUnread }: JobState): boolean {

@@ -210,9 +210,11 @@ export class WatchedDigests implements DigestSource {
     return [...requested, ...(this.#options.discovered?.unreadable() ?? [])];
   }
 
-  /** Returns the requested types that the role doesn't cover. */
+  /** Returns the types with a built-in profile that the role doesn't cover. One that the user has named must be readable. */
   forbiddenTypes(): readonly string[] {
-    return [...this.#caches.values()].filter(({ isForbidden }) => isForbidden).map(({ type }) => pluralOf(type));
+    return [...this.#caches.values()]
+      .filter(({ isForbidden, type }) => isForbidden && type.policy.isBuiltIn)
+      .map(({ type }) => pluralOf(type));
   }
 
   notes(): readonly string[] {

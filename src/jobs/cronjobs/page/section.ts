@@ -35,7 +35,9 @@ export function cronJobsState(cronJobs: readonly CronJobSummary[]): CronJobsStat
 /** Limits the list. Returns the same object if everything fits. */
 export function cutCronJobs(cronJobs: CronJobsState["cronJobs"], view: View): CronJobsState["cronJobs"] {
   if (cronJobs.total <= MAX_CRONJOBS) return cronJobs;
-  return { ...cronJobs, listed: firstAndWanted(cronJobs.listed, MAX_CRONJOBS, (one) => matchesCronJob({ view }, one)) };
+  // The headline is about the undecided ones, so they must survive the cut.
+  const sorted = [...new Set([...cronJobs.listed.filter(({ undecided }) => undecided), ...cronJobs.listed])];
+  return { ...cronJobs, listed: firstAndWanted(sorted, MAX_CRONJOBS, (one) => matchesCronJob({ view }, one)) };
 }
 
 function matchesCronJob(
@@ -48,7 +50,18 @@ function matchesCronJob(
 }
 
 /** The table of CronJobs on the status page. Those with a problem come first, and all but the first rows are folded. */
-export const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", render: renderCronJobs };
+export const cronJobsSection: Section<CronJobsPage["state"]> = {
+  place: "wide",
+  render: renderCronJobs,
+  unknowns: ({ cronJobs }) =>
+    cronJobs.listed
+      .filter(({ undecided }) => undecided)
+      .map(({ namespace, name }) => ({
+        tone: "warning",
+        headline: `Stalewatch cannot determine whether CronJob ${namespace}/${name} has missed a run`,
+        why: "A run is late, but an edit of the schedule or the controller's time zone may explain that.",
+      })),
+};
 
 function renderCronJobs(page: CronJobsPage): Content {
   const { total, listed } = page.state.cronJobs;

@@ -1,4 +1,4 @@
-import { type Verdict, verdictOf } from "../../base/index.ts";
+import { type Conclusion, conclusionOf } from "../../base/index.ts";
 import type { Content, Tone } from "./html.ts";
 import type { PageState } from "./state.ts";
 import type { Page, View } from "./view.ts";
@@ -83,7 +83,7 @@ export interface Layout<S extends PageState = PageState> {
 
 /** What the page says about the cluster. Its headline, its title and its total all come from here. */
 export interface Assessment {
-  readonly verdict: Verdict;
+  readonly verdict: Conclusion;
   /** Worst first. */
   readonly problems: readonly Problem[];
   /** Includes the problems that don't fit on the page. */
@@ -105,7 +105,7 @@ export function assess(layout: Layout, state: PageState): Assessment {
     ...(layout.ownProblem(state) === undefined ? [] : [OUT_OF_DATE]),
     ...layout.sections.flatMap((section) => section.unknowns?.(state) ?? []),
   ];
-  const verdict = verdictOf({ hasProblem: total > 0, unknowns: unknowns.map(({ headline }) => headline) });
+  const verdict = conclusionOf({ hasProblem: total > 0, unknowns: unknowns.map(({ headline }) => headline) });
   const [summary = { tone: "ok", ...layout.allClear(state) }] = [...outage, ...problems, ...unknowns];
   return { verdict, problems, total, summary, isUnknown: verdict === "unknown" && outage.length === 0 };
 }
