@@ -44,10 +44,9 @@ export function isUnreadLog(why: NoLog): boolean {
 }
 
 /** A name must not get an all-clear if none of its types was checked, even if its process runs. */
-export function unreadByName({ checked, unchecked, unread }: ControllersReport, name: string): readonly Unread[] {
+export function unreadByName({ checked, unread }: ControllersReport, name: string): readonly Unread[] {
   if (checked.length > 0 || unread.some(({ required }) => required)) return [];
-  const what = unchecked.length > 0 ? listOf(unchecked.map(({ type }) => type)) : "objects";
-  return [gap(what, `no type of ${name} could be checked`)];
+  return [gap("its objects", `no type of ${name} could be checked`)];
 }
 
 function gap(what: string, message: string): Unread {

@@ -24,7 +24,9 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsReport => {
     const report = monitor.current().jobs(query, counts);
-    return logs && query.logs ? { ...report, findings: withKeptLogs(report.findings), keepsLogs: true } : report;
+    if (!logs) return report;
+    if (query.logs) return { ...report, findings: withKeptLogs(report.findings), keepsLogs: true };
+    return { ...report, findings: report.findings.map((finding) => logs.mention(finding)) };
   };
   const cronJobs = ({ selector }: ObjectFilter): CronJobsReport => monitor.current().cronJobs({ selector });
   const controllers = (query: ControllersQuery): ControllersReport =>

@@ -203,7 +203,7 @@ const COMMANDS = {
         ":",
       ),
   ],
-  race: [/^The trial covers only this scenario/m, trial],
+  race: [/^No race found[^]*^The trial covers only this scenario/m, trial],
   tune: [/has kept up/, async (gap: Gap) => command("tune", "orders", await tuneFrom(gap))],
 } as const;
 

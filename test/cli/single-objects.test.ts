@@ -55,7 +55,7 @@ it("tells the story of a pod that has failed, and does not list it", async () =>
   const { code, out } = await ask([pod(137, "OOMKilled")], "jobs", "pod/task", "--exit-code");
   expect(out).toMatch(/ start [^]* exit [^]*Pod task has failed[^]*with a limit of 32Mi[^]*where the pod is defined/);
   expect(code).toBe(10);
-  expect((await ask([pod(137, "OOMKilled")], "jobs", "--exit-code")).code).toBe(0);
+  expect(JSON.parse((await ask([pod(137, "OOMKilled")], "jobs", "-o", "json")).out).findings).toEqual([]);
 });
 
 const DURING = "2026-01-02T03:00:30Z";

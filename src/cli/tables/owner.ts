@@ -62,8 +62,10 @@ function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly s
 }
 
 function explainNoFinding(namespace: string, cronJob: CronJobView | undefined, report: JobsReport): string {
-  if (jobsEvidence(report).unknowns.length > 0) return "Cannot determine whether it has a problem.";
-  if (cronJob?.suspended) return "The CronJob is suspended, and won't run until it is resumed.";
+  const suspended = cronJob?.suspended ? "The CronJob is suspended, and won't run until it is resumed." : "";
+  if (jobsEvidence(report).unknowns.length > 0)
+    return `${suspended} Cannot determine whether it has a problem.`.trimStart();
+  if (suspended) return suspended;
   const running = report.jobs?.find(
     (job) => job.namespace === namespace && job.state === "running" && job.log?.isUnfinished,
   );

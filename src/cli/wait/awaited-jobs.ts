@@ -112,6 +112,11 @@ export class AwaitedJobs {
     return this.#jobs.get(name)?.job !== undefined;
   }
 
+  /** Whether the last Job with this name succeeded, even if it is gone or older than the command. */
+  hasSucceeded(name: string): boolean {
+    return this.#jobs.get(name)?.outcome === "succeeded";
+  }
+
   isOlderThanCommand(job: DeepReadonly<Job>): boolean {
     return this.#older.has(job.metadata.uid);
   }

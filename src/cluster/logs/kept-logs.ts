@@ -136,6 +136,13 @@ export class KeptLogs {
     const lackedOnlyLog = !log && finding.reason === "Error" && result.isUnfinished !== true;
     return withResult(lackedOnlyLog ? { ...kept, next: [READ_KEPT_LOG] } : kept, result);
   }
+
+  /** For a reader who hasn't asked for logs: says that a deleted pod's log was kept, without its text. */
+  mention(finding: Finding): Finding {
+    if (finding.noLog !== "Deleted" || !this.explain(finding).log?.lines) return finding;
+    const { noLog: _, ...rest } = finding;
+    return { ...rest, next: [READ_KEPT_LOG, ...finding.next.filter((step) => step !== KEEP_NEXT_LOG)] };
+  }
 }
 
 /** Replaces the advice to run the Job again for its log. */

@@ -3,6 +3,7 @@ import {
   type ExchangeRequest,
   getOrCreate,
   isRecord,
+  recordsIn,
   noopLog,
   noopMeter,
   resolveEnv,
@@ -275,6 +276,15 @@ export class KubeClient implements LiveReader, Writer {
     if (!isRecord(status)) throw invalidResponse(subject, "status is missing");
     const { allowed, reason } = status;
     return { allowed: allowed === true, ...(typeof reason === "string" && reason !== "" ? { reason } : {}) };
+  }
+
+  /** @internal Returns the rules that RBAC grants this client in a namespace (SelfSubjectRulesReview). */
+  async reviewRules(namespace: string, signal?: AbortSignal): Promise<readonly unknown[]> {
+    const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
+    const body = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };
+    const review = await this.#send({ ...jsonRequest("POST", path, { verb: "create", name: path }, body), signal });
+    const status = isRecord(review) ? review["status"] : undefined;
+    return isRecord(status) ? recordsIn(status["resourceRules"]) : [];
   }
 
   #write(

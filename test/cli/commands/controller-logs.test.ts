@@ -43,7 +43,7 @@ function rowOf(json: string, name: string): ControllerView | undefined {
 
 /** Returns the flag for a sidecar that gives the report of a command without logs. */
 async function sidecarWithoutLogs(): Promise<string> {
-  const { out } = await run("controllers", "-o=json");
+  const { out } = await run("controllers", "--no-logs", "-o=json");
   return `--sidecar=${await serve((_, response) => response.end(out))}`;
 }
 

@@ -329,7 +329,11 @@ web (web-operator):
 1 of 2 controllers needs attention: 1 critical, 1 ok. 1 type checked.
 `,
     });
-    expect(JSON.parse((await controllers([sidecar, "-o", "json"])).out)).toEqual(report);
+    expect(JSON.parse((await controllers([sidecar, "-o", "json"])).out)).toEqual({
+      ...report,
+      conclusion: "problem",
+      unknowns: [],
+    });
   });
 
   const unread = { what: "pods", namespace: null, message: "cannot list pods" };
@@ -561,11 +565,12 @@ Next:
   });
 
   it.each([
-    ["backups", "Not fully checked: backups.example.org: its status has no generation.\n"],
-    ["restores", "Not checked: restores.example.org: may not list it.\n"],
-    ["ingresses", "No ingresses.example.org found that need a controller.\n"],
-  ])("says why %s have no controller", async (name, out) => {
-    expect(await controllers([(await sidecarWith(mixed)).sidecar, name])).toEqual({ code: 0, out, err: "" });
+    ["backups", "Not fully checked: backups.example.org: its status has no generation.\n", 1],
+    ["restores", "Not checked: restores.example.org: may not list it.\n", 1],
+    ["ingresses", "No ingresses.example.org found that need a controller.\n", 0],
+  ])("says why %s have no controller", async (name, out, code) => {
+    const result = await controllers([(await sidecarWith(mixed)).sidecar, name, "--exit-code"]);
+    expect(result).toMatchObject({ code, out: expect.stringContaining(out) });
   });
 
   it.each([

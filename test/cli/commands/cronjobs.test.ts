@@ -133,7 +133,7 @@ describe("stalewatch cronjobs -f", () => {
 
       RUNS: successful/finished, out of the last 10.
       Runs before 2026-01-09T10:30:00Z aren't counted if their Job was deleted, unless they are part of a failure streak.
-      To see what is wrong, use stalewatch jobs.
+      2 of 4 CronJobs need attention. To see what is wrong, use stalewatch jobs.
       "
     `);
     expect((await run(["cronjobs", "-n", "other"], dump)).out).toBe("No CronJobs found in namespace other.\n");

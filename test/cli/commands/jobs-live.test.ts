@@ -150,7 +150,11 @@ describe("stalewatch jobs --sidecar", () => {
       response.end(JSON.stringify(report));
     });
     expect((await jobs("--sidecar", url)).out).toContain("Job/a");
-    expect(JSON.parse((await jobs("--sidecar", `${url}/`, "--all", "-o", "json")).out)).toEqual(report);
+    expect(JSON.parse((await jobs("--sidecar", `${url}/`, "--all", "-o", "json")).out)).toEqual({
+      ...report,
+      conclusion: "problem",
+      unknowns: [],
+    });
     await jobs("--sidecar", url, "-n", "other");
     expect(asked).toEqual(["/api/v1/jobs", "/api/v1/jobs?all", "/api/v1/jobs?namespace=other"]);
   });

@@ -93,7 +93,8 @@ describe("jobs NAME without a finding", () => {
     const { out } = await stalewatch("jobs", "export", ...bundle([cronJob({ suspend, timeZone: "UTC" })]));
     expect(out).toMatch(new RegExp(String.raw`Schedule: +0 10 \* \* \* \(UTC\)\nSuspended: +${shown}\n`));
     expect(out).toMatch(/Last success: +2026-01-08T10:05:00Z/);
-    expect(out.includes("No problem found.")).toBe(!suspend);
+    // The dump has no Jobs, so its last run may have failed.
+    expect(out).toContain(suspend ? "is suspended" : "Cannot determine");
   });
 
   it.each(["export-1", "export"])("prints the log of a running Job for %s only on request", async (name) => {

@@ -197,8 +197,9 @@ No caches found.
   it("prints the whole report in JSON and YAML", async () => {
     const report = { at: AT, caches: [cache({ ...late, more: 1 } as object)], delays: [] };
     const server = await sidecarWith(report);
-    expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(report);
-    expect(parse((await run(["--sidecar", server, "-o", "yaml"])).out)).toEqual(report);
+    const printed = { ...report, conclusion: "problem", unknowns: [] };
+    expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(printed);
+    expect(parse((await run(["--sidecar", server, "-o", "yaml"])).out)).toEqual(printed);
   });
 
   it.each([

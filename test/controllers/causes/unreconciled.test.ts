@@ -233,7 +233,7 @@ describe("a watch that is suspected", () => {
       notChecked: [
         "its pods (none was found)",
         "Events (forbidden)",
-        "its log (stalewatch controllers --logs reads it from a cluster or a bundle)",
+        "its log (stalewatch controllers reads it from a cluster or a bundle)",
         "its metrics (add --prometheus)",
       ],
     });

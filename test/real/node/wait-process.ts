@@ -48,7 +48,8 @@ export function releaseIn({ node, name: namespace }: NodeNamespace, release = "s
     around,
     install: () => helm("install", release, chart, ...scope),
     setHook(draft: JobDraft, hook: Hook = {}): void {
-      const { name = "migrate", event = "pre-upgrade", deletePolicy = "before-hook-creation", labels } = hook;
+      const { name = "migrate", event = "pre-upgrade", deletePolicy = "before-hook-creation" } = hook;
+      const { labels = { "app.kubernetes.io/instance": release } } = hook;
       const annotations = { "helm.sh/hook": event, "helm.sh/hook-delete-policy": deletePolicy };
       const job = {
         apiVersion: "batch/v1",

@@ -185,7 +185,9 @@ class CommandWait {
     const unseen = new Set(names.filter((name) => this.#hasMissed(name, reports.get(name))));
     this.#awaited.commandHasEnded(existing);
     const awaited = this.#awaited.list();
-    const absent = names.filter((name) => !awaited.some((state) => state.name === name));
+    // kubectl may have left an older Job unchanged, which has since succeeded and been deleted.
+    const isDone = (name: string): boolean => reports.get(name) === "exists" && this.#awaited.hasSucceeded(name);
+    const absent = names.filter((name) => !awaited.some((state) => state.name === name) && !isDone(name));
     for (const name of absent) terminal.err(errorText(this.#absentJobError(name, child, unseen.has(name)), false));
     const code = awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
     return code === EXIT.success && absent.length > 0 ? EXIT.failure : code;

@@ -22,6 +22,7 @@ import {
   TOO_MANY_TYPES,
 } from "./exclusions.ts";
 import { runInParallel } from "./parallel.ts";
+import { PermissionWatch, type RulesReviewer } from "./permission-watch.ts";
 
 /** The average time until we count an unwatched type's objects again. */
 const ASK_AGAIN_MS = 3_600_000;
@@ -32,9 +33,6 @@ const ASK_AGAIN_MS = 3_600_000;
 const FIRST_RETRY_MS = 35_000;
 /** The average gap between any two retries, so that many unreadable types don't add up to a flood of requests. */
 const RETRY_GAP_MS = 2_000;
-/** How soon, on average, a new permission takes effect. With hundreds of types, the gap between two requests decides. */
-const ASK_PERMISSION_MS = 300_000;
-const PERMISSION_GAP_MS = 1_000;
 /** The time limit for one counting request, starting when it's first sent. */
 const ASK_TIMEOUT_MS = 10_000;
 /** How often `run` reconsiders the slots if nothing wakes it. */
@@ -43,6 +41,7 @@ const INTERVAL_MS = 5_000;
 const BUSY_INTERVAL_MS = 1_000;
 
 export interface WatchSlotsOptions extends QuietListOptions, ObjectLimit {
+  readonly client: QuietListOptions["client"] & RulesReviewer;
   readonly env: Pick<Env, "clock" | "random">;
 }
 
@@ -75,14 +74,15 @@ interface SlotCandidate {
  *
  * Suppose that a cloud provider's operator installs 900 CRDs, of which a dozen are in use. We count each type's objects
  * with a `limit=1` list, and give the slots to that dozen first. Empty types get the rest, and give way when another
- * type turns out to have objects. A type that is too large or left without a slot is counted again about
- * hourly, and a forbidden or unreadable one sooner. A type is forgotten when `setCandidates` omits it.
+ * type turns out to have objects. A type that is forbidden, too large or left without a slot is counted again about
+ * hourly. An unreadable one is retried sooner, and a forbidden one as soon as our permissions change. A type is forgotten when `setCandidates` omits it.
  */
 export class WatchSlots {
   readonly #options: WatchSlotsOptions;
   /** By `resourceName`. */
   readonly #candidates: Map<string, SlotCandidate> = new Map();
   readonly #asking: Set<SlotCandidate> = new Set();
+  readonly #permissions: PermissionWatch;
   #quiet: ListerWatcher | undefined;
   #wake: AbortController = new AbortController();
   #lastSent: Promise<void> | undefined;
@@ -90,6 +90,7 @@ export class WatchSlots {
 
   constructor(options: WatchSlotsOptions) {
     this.#options = options;
+    this.#permissions = new PermissionWatch(options.client, options.namespaces, options.env.clock);
   }
 
   /** Sets the discovered types, and immediately ends the slots of all others. */
@@ -123,6 +124,7 @@ export class WatchSlots {
         round = undefined;
         this.#wake.abort();
       });
+      void this.#retryIfGranted(signal);
       this.#admit();
       this.#isSettled ||= this.#all().every(
         ({ exclusion, watch }) => watch !== undefined || exclusion !== NOT_LISTED_YET,
@@ -159,6 +161,14 @@ export class WatchSlots {
 
   #client(): ListerWatcher {
     return (this.#quiet ??= this.#options.client.quiet());
+  }
+
+  async #retryIfGranted(signal: AbortSignal): Promise<void> {
+    const forbidden = (): readonly SlotCandidate[] =>
+      this.#all().filter(({ watch, exclusion }) => !watch && exclusion.reason === "forbidden");
+    if (forbidden().length === 0 || !(await this.#permissions.hasChanged(signal))) return;
+    for (const candidate of forbidden()) candidate.askAt = -Infinity;
+    this.wake();
   }
 
   #askDue(signal: AbortSignal): Promise<void> | undefined {
@@ -272,15 +282,13 @@ export class WatchSlots {
     const isUnreadable = exclusion.reason === "unreadable";
     const since = watchedMs < MAX_FAILING_MS ? candidate.failure?.since : undefined;
     candidate.failure = isUnreadable ? { message: exclusion.message, since: since ?? clock.now() } : undefined;
-    candidate.askAt = this.#after(this.#nextRetryMs(candidate, exclusion));
+    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, exclusion) : ASK_AGAIN_MS);
     candidate.exclusion = exclusion;
     candidate.objects = candidate.watch = undefined;
     watch?.stop.abort();
   }
 
-  #nextRetryMs(candidate: SlotCandidate, { reason, message }: Exclusion): number {
-    if (reason === "forbidden") return Math.max(ASK_PERMISSION_MS, PERMISSION_GAP_MS * this.#candidates.size);
-    if (reason !== "unreadable") return ASK_AGAIN_MS;
+  #nextRetryMs(candidate: SlotCandidate, { message }: Exclusion): number {
     const { watch, retryMs } = candidate;
     const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
     if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);

@@ -26,7 +26,7 @@ import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
 export interface DigestOptions extends Pick<RecordTypeOptions, "env">, ObjectLimit {
-  readonly client: ListerWatcher & Pick<KubeClient, "quiet">;
+  readonly client: ListerWatcher & Pick<KubeClient, "quiet" | "reviewRules">;
   readonly discovery: Discovery;
   readonly namespaces: readonly string[];
   /** The user's profiles. */

@@ -44,7 +44,7 @@ import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
 export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<RecordTypeOptions, "onProblem"> {
-  readonly client: ListerWatcher & Pick<KubeClient, "review" | "quiet">;
+  readonly client: ListerWatcher & Pick<KubeClient, "review" | "reviewRules" | "quiet">;
   readonly targets: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs: number;
   readonly path: string;

@@ -98,7 +98,7 @@ describe("waiting around a command", () => {
     "with --fail-fast=%s, stops the command %d times at a missing image, and waits for it",
     async (failFast, stops, code) => {
       const helm = fakeChild();
-      const wait = await start({ failFast }, undefined, helm);
+      const wait = await start({ failFast, names: ["a"] }, undefined, helm);
       pull("manifest unknown")();
       expect([await wait.after(MINUTE), helm.stops]).toEqual(["waiting", stops]);
       helm.exit(1);
@@ -112,7 +112,7 @@ describe("waiting around a command", () => {
     [7, 1, 10],
   ])("gives a command that needs %d s the time to notice a failed Job", async (seconds, stops, code) => {
     const helm = fakeChild();
-    const wait = await start({ failFast: true }, undefined, helm);
+    const wait = await start({ failFast: true, names: ["a"] }, undefined, helm);
     runningJob("a");
     failPod("a");
     finish("a", "Failed");
@@ -133,16 +133,35 @@ describe("waiting around a command", () => {
 
   it.each([
     [UPGRADE, {}],
-    [UPGRADE, instance("shop")],
     [UPGRADE, { labels: { release: "shop" } }],
-    [UPGRADE, { labels: { release: "shop", heritage: "Helm" } }],
-    [UPGRADE, { labels: { release: "stable" } }],
     [UPGRADE, { labels: { release: "stable", "app.kubernetes.io/managed-by": "kustomize" } }],
-    [UPGRADE, { labels: { ...instance("shop").labels, release: "prometheus" } }],
-    [UPGRADE, { ...instance("shop-db"), annotations: { "meta.helm.sh/release-name": "shop" } }],
     ["helm install --generate-name ./chart", instance("chart-1")],
     ["./deploy.sh", instance("billing")],
     ["kubectl create job a --from=cronjob/o", manualRun],
+  ])("explains a Job at once, but doesn't stop %s if the Job only has %j", async (line, metadata) => {
+    const wait = await around(line);
+    badJob(metadata);
+    expect([await wait.after(10 * SECOND), wait.child.stops]).toEqual(["waiting", 0]);
+    expect(wait.out()).toMatch(/Check: +image-pull/);
+    wait.child.exit(0);
+    expect(await wait.after(SECOND)).toBe(0);
+  });
+
+  it("still stops for its own Job after one that may be someone else's, and for any that -l selects", async () => {
+    const [wait, selected] = [await around(UPGRADE), await around("./deploy.sh", { selector: "team=a" })];
+    badJob({ labels: { team: "a" } }, "other");
+    await wait.after(5 * SECOND);
+    expect([wait.child.stops, selected.child.stops]).toEqual([0, 1]);
+    badJob(instance("shop"));
+    await wait.after(5 * SECOND);
+    expect(wait.child.stops).toBe(1);
+  });
+
+  it.each([
+    [UPGRADE, instance("shop")],
+    [UPGRADE, { labels: { release: "shop", heritage: "Helm" } }],
+    [UPGRADE, { labels: { ...instance("shop").labels, release: "prometheus" } }],
+    [UPGRADE, { ...instance("shop-db"), annotations: { "meta.helm.sh/release-name": "shop" } }],
   ])("stops %s for a Job with %j", async (line, metadata) => {
     const wait = await around(line);
     badJob(metadata);
@@ -193,7 +212,7 @@ describe("waiting around a command", () => {
     ["https://other", 0],
   ])("stops a command that uses the API server %s %d times", async (server, stops) => {
     const wait = await around(UPGRADE, {}, { server });
-    badJob();
+    badJob(instance("shop"));
     await wait.after(5 * SECOND);
     expect(wait.child.stops).toBe(stops);
   });
@@ -246,7 +265,7 @@ describe("waiting around a command", () => {
     ["a Job of the release", { annotations: { "meta.helm.sh/release-name": "shop" } }, false, true],
   ])("says whether to delete %s", async (_, metadata, isDeleted, blocks) => {
     const wait = await around(`${UPGRADE} --kube-context prod`);
-    badJob(metadata);
+    badJob({ ...instance("shop"), ...metadata });
     await wait.after(10 * SECOND);
     if (isDeleted) remove("a");
     wait.child.exit(1);
@@ -339,34 +358,34 @@ describe("waiting around a command", () => {
     it.each([
       ["was never created", () => {}],
       ["was deleted by the command", () => [runningJob("a"), remove("a")]],
-    ])("ends with a warning if the Job %s", async (_, meanwhile) => {
+    ])("exits with 1 if the Job %s", async (_, meanwhile) => {
       const wait = await apply();
       meanwhile();
       wait.child.exit(0);
-      expect(await wait.after(2 * SECOND)).toBe(0);
-      expect(wait.err()).toMatch(/^warning: .* there is no Job default\/a to wait for\n$/);
+      expect(await wait.after(2 * SECOND)).toBe(1);
+      expect(wait.err()).toMatch(/^error: .* there is no Job default\/a to wait for/);
     });
 
     // The lines are those of kubectl 1.34.
     it.each([
-      ["create -f .", "job.batch/a created", 1],
-      ["create -f . -o name", "job.batch/a", 1],
-      ["apply -f .", "configmap/a created\njob.batch/a created", 1],
-      ["apply -f .", "job.batch/a configured", 1],
-      ["apply -f . --dry-run=none", "job.batch/a unchanged", 1],
-      ["apply -f . --server-side", "job.batch/a serverside-applied", 1],
-      ["apply -f .", "job.batch/a created (dry run)", 0],
-      ["apply -f . --server-side", "job.batch/a serverside-applied (server dry run)", 0],
-      ["apply -f . -o name --dry-run=server", "job.batch/a", 0],
-      ["apply -f . --prune --all", "job.batch/a pruned", 0],
-      ["apply -f .", "cronjob.batch/a created", 0],
-      ["apply -f .", "job.batch/ab created", 0],
-      ["get jobs -A -o name", "job.batch/a", 0],
-    ])("exits after kubectl %s has printed %j with %d, if it never sees the Job", async (line, output, code) => {
+      ["create -f .", "job.batch/a created", true],
+      ["create -f . -o name", "job.batch/a", true],
+      ["apply -f .", "configmap/a created\njob.batch/a created", true],
+      ["apply -f .", "job.batch/a configured", true],
+      ["apply -f . --dry-run=none", "job.batch/a unchanged", true],
+      ["apply -f . --server-side", "job.batch/a serverside-applied", true],
+      ["apply -f .", "job.batch/a created (dry run)", false],
+      ["apply -f . --server-side", "job.batch/a serverside-applied (server dry run)", false],
+      ["apply -f . -o name --dry-run=server", "job.batch/a", false],
+      ["apply -f . --prune --all", "job.batch/a pruned", false],
+      ["apply -f .", "cronjob.batch/a created", false],
+      ["apply -f .", "job.batch/ab created", false],
+      ["get jobs -A -o name", "job.batch/a", false],
+    ])("exits after kubectl %s has printed %j with 1, if it never sees the Job", async (line, output, isReported) => {
       const wait = await kubectl(line, output);
       wait.child.exit(0);
-      expect(await wait.after(2 * SECOND)).toBe(code);
-      expect(wait.err()).toMatch(code === 1 ? /^error: kubectl reported the Job a, .* default/ : /^warning: /);
+      expect(await wait.after(2 * SECOND)).toBe(1);
+      expect(wait.err()).toMatch(isReported ? /^error: kubectl reported the Job a, .* default/ : /^error: .* no Job/);
     });
 
     it.each([

@@ -103,10 +103,12 @@ describe("the logs that a command reads", () => {
     expect(first.coveredFrom).toBe(now - 299_000);
   });
 
-  it("are at most 50, those of troubled programs first", async () => {
-    const wantedLogs = Array.from({ length: 52 }, (_, index) => wantedLog(`p${index}`, { isTroubled: index === 51 }));
-    const { results } = await read(wantedLogs, () => "");
-    expect(results.flatMap((result, index) => (result === "Skipped" ? index : []))).toEqual([49, 50]);
+  it("are all read, however many programs there are", async () => {
+    const { results } = await read(
+      Array.from({ length: 80 }, (_, index) => wantedLog(`p${index}`)),
+      () => "",
+    );
+    expect(results).not.toContain("Skipped");
   });
 
   it("cover no time if their format is unknown", async () => {

@@ -348,13 +348,13 @@ describe.each([
     expect([...seen.observer.types.keys()].filter(({ origin }) => origin === "discovered")).toHaveLength(200);
   });
 
-  it("ask about a forbidden one about once an hour", async () => {
+  it("ask about a forbidden one rarely, but soon after the permission is granted", async () => {
     const allow = cluster.forbid(widgets);
     const look = await open();
-    allow();
-    await cluster.settle({ advance: 29 * MINUTE });
+    await cluster.settle({ advance: 20 * MINUTE });
     expect(requestsFor("widgets")).toHaveLength(1);
-    await cluster.settle({ advance: 62 * MINUTE });
+    allow();
+    await cluster.settle({ advance: 3 * MINUTE });
     expect(stateOf(await look())).toEqual({ widgets: 2, gadgets: 2 });
   });
 

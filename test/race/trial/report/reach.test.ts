@@ -99,10 +99,15 @@ describe("an error", () => {
 it.each([
   ["an error names its sample", {}, true],
   ["its sample has failed", { times: [], samples: [{ ...SAMPLE, failed: true }] }, true],
-  ["its sample is only unfinished", { times: [] }, false],
+  ["its sample is ready", { times: [] }, false],
+  ["its sample never becomes ready", { times: [], samples: [{ ...SAMPLE, unfinished: true }] }, true],
   ["another sample is well", { samples: [SAMPLE, { ...SAMPLE, name: "blue" }] }, false],
   ["it has no sample", { samples: [] }, false],
-  ["the controller has added a finalizer", { writes: [APPLY, { ...STATUS, fields: ["metadata.finalizers"] }] }, false],
+  [
+    "the controller has only added a finalizer",
+    { writes: [APPLY, { ...STATUS, fields: ["metadata.finalizers"] }] },
+    true,
+  ],
   ["the controller has changed another status", { writes: [APPLY, { ...STATUS, uid: "other" }] }, false],
   ["the controller has created a child", { writes: [APPLY, write("created", "pods", { sentAt: 200 })] }, false],
 ])("a trial in which %s (%j) proves nothing: %s", (_, more, provesNothing) => {
