@@ -215,7 +215,7 @@ describeReal("the status page", ["chromium"], () => {
       const code = await main(["jobs", "--sidecar", stage.url, "--exit-code"], { terminal });
       return [code, [...new Set(terminal.stdout().match(/import-48210|older|newer/g))]];
     };
-    expect([await cli(), await page.getAttribute("#app", "data-verdict")]).toEqual([[0, []], "fine"]);
+    expect([await cli(), await page.getAttribute("#app", "data-conclusion")]).toEqual([[0, []], "fine"]);
     for (const name of ["older", "newer"]) {
       stage.stuck(`shop/${name}`);
       await stage.pass(MINUTE);
@@ -230,7 +230,10 @@ describeReal("the status page", ["chromium"], () => {
     ]);
     for (const name of ["older", "newer"]) stage.remove(`shop/${name}`);
     await stage.until(page, "#count-problems b", "1");
-    expect([await cli(), await page.getAttribute("#app", "data-verdict")]).toEqual([[10, ["import-48210"]], "problem"]);
+    expect([await cli(), await page.getAttribute("#app", "data-conclusion")]).toEqual([
+      [10, ["import-48210"]],
+      "problem",
+    ]);
   });
 
   test("gives no all-clear between two stale caches", async () => {
@@ -242,7 +245,7 @@ describeReal("the status page", ["chromium"], () => {
     while (verdicts.at(-1) !== "problem" && verdicts.length < 200) {
       await stage.pass();
       // Rendering on the server gives the verdict of exactly this moment.
-      verdicts.push(/data-verdict="(\w+)"/.exec((await stage.sidecar.get("status", "/")).body)?.[1] ?? "");
+      verdicts.push(/data-conclusion="(\w+)"/.exec((await stage.sidecar.get("status", "/")).body)?.[1] ?? "");
       if (verdicts.indexOf("unknown") !== verdicts.length - 1) continue;
       await page.reload();
       await shows(page, ".answer .state-line", "Unknown");

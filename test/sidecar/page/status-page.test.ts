@@ -333,7 +333,7 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("warning unknown");
-    expect(page).toContain('data-verdict="fine"');
+    expect(page).toContain('data-conclusion="fine"');
     expect(page).toContain("1 of 7 controllers are known to respond, and 1 cannot be checked.");
     expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
     expect(page.match(/cannot list deployments/gi)).toHaveLength(1);

@@ -83,7 +83,7 @@ export interface Layout<S extends PageState = PageState> {
 
 /** What the page says about the cluster. Its headline, its title and its total all come from here. */
 export interface Assessment {
-  readonly verdict: Conclusion;
+  readonly conclusion: Conclusion;
   /** Worst first. */
   readonly problems: readonly Problem[];
   /** Includes the problems that don't fit on the page. */
@@ -105,9 +105,9 @@ export function assess(layout: Layout, state: PageState): Assessment {
     ...(layout.ownProblem(state) === undefined ? [] : [OUT_OF_DATE]),
     ...layout.sections.flatMap((section) => section.unknowns?.(state) ?? []),
   ];
-  const verdict = conclusionOf({ hasProblem: total > 0, unknowns: unknowns.map(({ headline }) => headline) });
+  const conclusion = conclusionOf({ hasProblem: total > 0, unknowns: unknowns.map(({ headline }) => headline) });
   const [summary = { tone: "ok", ...layout.allClear(state) }] = [...outage, ...problems, ...unknowns];
-  return { verdict, problems, total, summary, isUnknown: verdict === "unknown" && outage.length === 0 };
+  return { conclusion, problems, total, summary, isUnknown: conclusion === "unknown" && outage.length === 0 };
 }
 
 const OUT_OF_DATE: Summary = {

@@ -16,7 +16,7 @@ export function renderMain(layout: Layout, page: Page): Html {
     (only
       ? html`<div class="top" id="top">${only()}${counters(layout, page, assessment)}</div>${notes(layout, page)}`
       : everything(layout, { ...page, view: { ...page.view, show: "" } }, assessment));
-  return html`<main class="page" id="app" data-verdict="${assessment.verdict}">${content}</main>`;
+  return html`<main class="page" id="app" data-conclusion="${assessment.conclusion}">${content}</main>`;
 }
 
 function everything(layout: Layout, page: Page, assessment: Assessment): Html {
@@ -130,8 +130,8 @@ function linkNotice({ findings }: Layout, page: Page): Notice | undefined {
 }
 
 export function renderTitle(layout: Layout, { state, isOld }: Page): string {
-  const { verdict, total, summary } = assess(layout, state);
-  const isCounted = verdict === "problem" && layout.findings && !state.outage;
+  const { conclusion, total, summary } = assess(layout, state);
+  const isCounted = conclusion === "problem" && layout.findings && !state.outage;
   return `${isOld ? "Old data: " : ""}${isCounted ? pluralize(total, "problem") : summary.headline} - Stalewatch`;
 }
 
