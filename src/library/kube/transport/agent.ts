@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import { Agent, buildConnector, type Dispatcher } from "undici";
 import { ProxyRoute } from "./proxy.ts";
 import { secureOptions, type TlsOptions } from "./trust.ts";
@@ -14,10 +15,12 @@ export interface AgentOptions {
   readonly tls: TlsOptions;
   /** Null means no limit. */
   readonly connections: number | null;
+  /** Called with each new connection, before its first request. */
+  readonly onConnected?: (socket: Socket) => void;
 }
 
 /** Creates a pool of HTTP/1.1 connections to one server, directly or through a proxy. Throws if the client certificate is invalid. */
-export function createAgent({ server, proxy, tls, connections }: AgentOptions): Dispatcher {
+export function createAgent({ server, proxy, tls, connections, onConnected }: AgentOptions): Dispatcher {
   const pool = { connections, keepAliveTimeout: KEEP_ALIVE_MS, keepAliveMaxTimeout: KEEP_ALIVE_MS, allowH2: false };
   const socket = {
     allowH2: false,
@@ -27,7 +30,13 @@ export function createAgent({ server, proxy, tls, connections }: AgentOptions): 
   };
   const isTls = server.protocol === "https:";
   const toServer = buildConnector({ ...(isTls && secureOptions(tls)), ...socket } as buildConnector.BuildOptions);
-  if (!proxy) return new Agent({ ...pool, connect: toServer });
+  const reporting =
+    (callback: buildConnector.Callback): buildConnector.Callback =>
+    (...result) => {
+      if (result[1]) onConnected?.(result[1]);
+      callback(...result);
+    };
+  if (!proxy) return new Agent({ ...pool, connect: (target, callback) => toServer(target, reporting(callback)) });
   // An HTTP proxy forwards plain requests itself.
   const forwards = !isTls && proxy.protocol.startsWith("http");
   const route = new ProxyRoute(proxy, tls, socket);
@@ -40,7 +49,7 @@ export function createAgent({ server, proxy, tls, connections }: AgentOptions): 
       callback(error as Error, null);
     }
   };
-  const agent = new Agent({ ...pool, connect: (target, callback) => void connect(target, callback) });
+  const agent = new Agent({ ...pool, connect: (target, callback) => void connect(target, reporting(callback)) });
   if (!forwards) return agent;
   return agent.compose((dispatch) => (request, handler) => {
     const headers = { ...(request.headers as Record<string, string>), ...route.headers };

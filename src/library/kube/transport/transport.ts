@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { Dispatcher } from "undici";
 import {
   type Clock,
@@ -7,7 +8,7 @@ import {
   type Transport,
   unlessAborted,
 } from "../../base/index.ts";
-import { ConnectionCheck } from "./connection-check.ts";
+import { ConnectionCheck, PROMPT_MS } from "./connection-check.ts";
 import type { Credentials } from "../auth/credentials.ts";
 import { requestError } from "../errors.ts";
 import { traceUrl } from "../request-span.ts";
@@ -22,7 +23,8 @@ const MAX_CONNECTIONS: Readonly<Record<Pool, number | null>> = {
   requests: 32,
   watches: null,
   election: 4,
-  check: 1,
+  // One for a ping that stays silent, and one for the next.
+  check: 2,
 };
 
 interface TransportOptions {
@@ -40,7 +42,8 @@ interface TransportOptions {
  *
  * The pools last until the CA or client certificate changes, or `ConnectionCheck` reports an interruption. Suppose that
  * a NAT gateway restarts and silently drops our connections. We then open new pools, and cancel every read that has
- * been silent since, so that its watch reconnects.
+ * been silent since, so that its watch reconnects. Once the check has proven that old connections are half-open, the
+ * writes on them fail too. Their outcome is unknown, so only the caller can decide whether to repeat them.
  */
 export class UndiciTransport implements Transport {
   readonly host: string;
@@ -54,6 +57,10 @@ export class UndiciTransport implements Transport {
   #dispatchers: Map<string, Dispatcher> = new Map();
   #fingerprint: string | undefined;
   readonly #inProgress: Set<UndiciExchange> = new Set();
+  /** The open connections that may carry writes. */
+  readonly #writeSockets: Set<Socket> = new Set();
+  /** If the next ping is the first to fail, these are older than the interruption. */
+  #watchesAtLastPing: readonly UndiciExchange[] = [];
   #closed = false;
 
   constructor(options: TransportOptions) {
@@ -67,6 +74,7 @@ export class UndiciTransport implements Transport {
       ping: (signal) => this.#ping(signal),
       hasWatches: () => this.#inProgress.values().some(({ options }) => options.pool === "watches"),
       onInterruption: (since) => this.#replaceConnections(since),
+      beforePing: () => this.#noteReusedSockets(),
     });
     const port = options.server.port || (options.server.protocol === "https:" ? "443" : "80");
     this.host = `${options.server.hostname}:${port}`;
@@ -74,9 +82,19 @@ export class UndiciTransport implements Transport {
 
   async exchange(request: ExchangeRequest): Promise<ExchangeResponse> {
     traceUrl(this.#server, pathUnder(this.#server, request.path));
-    const response = await this.#exchange(request, request.pool);
-    if (request.pool === "watches") this.#check.start();
-    return response;
+    const sentAt = this.#clock.monotonic();
+    // A write usually blocks a worker, so it shouldn't have to wait for the next regular ping.
+    const slowWrite =
+      request.method === "GET"
+        ? undefined
+        : this.#clock.setTimer(() => this.#check.hurry(sentAt), PROMPT_MS, { unref: true });
+    try {
+      const response = await this.#exchange(request, request.pool);
+      if (request.pool === "watches") this.#check.start();
+      return response;
+    } finally {
+      slowWrite?.cancel();
+    }
   }
 
   async #exchange(request: Omit<ExchangeRequest, "pool">, pool: Pool): Promise<ExchangeResponse> {
@@ -133,8 +151,8 @@ export class UndiciTransport implements Transport {
     if (this.#fingerprint !== fingerprint) this.#retirePools();
     this.#fingerprint = fingerprint;
     return connection === undefined
-      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(MAX_CONNECTIONS[pool], tls))
-      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher(1, tls));
+      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, MAX_CONNECTIONS[pool], tls))
+      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher(pool, 1, tls));
   }
 
   /**
@@ -155,19 +173,44 @@ export class UndiciTransport implements Transport {
   #replaceConnections(silentSince: number): void {
     this.#retirePools();
     for (const exchange of this.#inProgress) {
-      // A write may already have reached the API server, so we leave it to its own timeout.
-      if (exchange.request.method === "GET" && exchange.lastDataAt < silentSince)
-        exchange.cancel(new TransportFailure("ConnectionLost", `${this.host}: connection stopped responding`, ""));
+      const isRead = exchange.request.method === "GET" && exchange.options.pool !== "check";
+      if (isRead && exchange.lastDataAt < silentSince) exchange.cancel(this.#silentError());
     }
+  }
+
+  /**
+   * Returns a function that closes the connections that have carried a response before now, and receive nothing until
+   * it's called. A newer connection may have been opened after the interruption, and be waiting for a slow webhook.
+   */
+  #noteReusedSockets(): () => void {
+    const notedAt = this.#clock.monotonic();
+    const sockets = Array.from(this.#writeSockets, (socket) => ({ socket, bytesRead: socket.bytesRead }));
+    const watches = this.#watchesAtLastPing;
+    this.#watchesAtLastPing = [...this.#inProgress].filter(({ options }) => options.pool === "watches");
+    return () => {
+      // Some old connections still work, as when only one of several API servers is overloaded.
+      if (watches.some(({ lastDataAt }) => lastDataAt > notedAt + PROMPT_MS)) return;
+      for (const { socket, bytesRead } of sockets)
+        if (bytesRead > 0 && socket.bytesRead === bytesRead) socket.destroy(this.#silentError());
+    };
+  }
+
+  #silentError(): TransportFailure {
+    return new TransportFailure("ConnectionLost", `${this.host}: connection stopped responding`, "");
   }
 
   #closedError(): TransportFailure {
     return new TransportFailure("ConnectionLost", `client of ${this.host} is closed`, "");
   }
 
-  #createDispatcher(connections: number | null, tls: TlsOptions): Dispatcher {
+  #createDispatcher(pool: Pool, connections: number | null, tls: TlsOptions): Dispatcher {
+    const onConnected = (socket: Socket): void => {
+      if (pool !== "requests" && pool !== "election") return;
+      this.#writeSockets.add(socket);
+      socket.once("close", () => this.#writeSockets.delete(socket));
+    };
     try {
-      return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections });
+      return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections, onConnected });
     } catch (thrown) {
       throw describeFailure(thrown, this.#server.origin);
     }

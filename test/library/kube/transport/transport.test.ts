@@ -415,7 +415,8 @@ describe("a closed cluster", () => {
     await clock.advance(61_000);
     const current = (await cluster.transport.exchange(request())).body[Symbol.asyncIterator]();
     await current.next();
-    expect(server.open).toBe(2);
+    // The third has the first ping, which this server never ends.
+    expect(server.open).toBe(3);
     const ended = [former, current].map((reader) => expect(reader.next()).rejects.toThrow());
     await cluster.close();
     await Promise.all(ended);
