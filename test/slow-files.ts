@@ -75,6 +75,7 @@ export const SLOW_FILES: readonly string[] = [
   "controllers/causes/shared-failure-alert",
   "controllers/followed/write-loops",
   "jobs/evaluation/many-pending-pods",
+  "library/cache/idle-costs",
   "lag/cache-feed",
   "lag/head-table",
   "jobs/cronjobs/cronjobs",

@@ -2,6 +2,7 @@ import {
   ApiError,
   compareVersions,
   identitiesOf,
+  isComparableVersion,
   isExpired,
   isTooManyRequests,
   isVersionTooLarge,
@@ -54,6 +55,10 @@ export class AuditReads {
     this.#isFiltered = scansOtherObjects(cache);
   }
 
+  get requestsPerSample(): number {
+    return this.#isFiltered ? 3 : 1;
+  }
+
   /** Compares every object. */
   async readAll(isQuiet: boolean): Promise<Reading> {
     if (!isQuiet) return this.#read({ from: "watch_cache" });
@@ -84,9 +89,10 @@ export class AuditReads {
       if (!refusesListing(thrown)) throw thrown;
       return attempt(listing);
     };
-    return attempt({ from: "exact", key })
-      .catch(orElse({ from: "latest", key }))
-      .catch(orElse({ from: "watch_cache" }));
+    const first = isComparableVersion(snapshot.version)
+      ? attempt({ from: "exact", key }).catch(orElse({ from: "latest", key }))
+      : attempt({ from: "latest", key });
+    return first.catch(orElse({ from: "watch_cache" }));
   }
 
   get #mayReadEtcd(): boolean {

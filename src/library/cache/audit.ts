@@ -1,4 +1,4 @@
-import { messageOf, omitUndefined, type Timer } from "../base/index.ts";
+import { type Clock, getOrCreate, messageOf, omitUndefined, type Timer } from "../base/index.ts";
 import { compareVersions, isComparableVersion, isTooManyRequests, resourceName } from "../kube/index.ts";
 import { AuditReads, OBJECTS_PER_INTERVAL, type Reading } from "./audit-reads.ts";
 import { advanceAudit, type AuditEvent, type AuditState, type AuditWait } from "./audit-states.ts";
@@ -11,6 +11,14 @@ import type { WatchEvidence } from "./watch-evidence.ts";
 const SECOND_LOOK_MS = 10_000;
 /** One confirmed difference is enough for a relist, so a second look reads only this many objects. */
 const CONFIRMED_OBJECTS = 5;
+/**
+ * On average, the checks of all quiet caches in a process send at most one request in this time. That only postpones
+ * checks in a process with dozens of caches, and keeps 200 idle ones below the requests of client-node 2.
+ */
+const CHECK_REQUEST_EVERY_MS = 2_000;
+
+/** The running audits of each process. It's keyed by clock, because a process has exactly one. */
+const audits: WeakMap<Clock, Set<Audit>> = new WeakMap();
 
 type AuditEvidence = Pick<WatchEvidence, "isRewound" | "missingMs" | "hasLostEvents" | "isUnverified" | "verifiedAt">;
 
@@ -41,6 +49,9 @@ const NO_SUSPICION: Suspicion = {
  * - The cache is quiet and lacks a later change, so it's behind. That ends as soon as its version moves.
  * - etcd's version is older than the cache's, as after a restore. The cache is wrong until the next list.
  *
+ * Where versions have no order, it compares only keys. That finds a lost creation or deletion, but can't vouch for the
+ * cache.
+ *
  * The audit only collects this evidence, and doesn't relist by itself. audit-states.ts follows a lost event from its
  * discovery to its repair, and audit-reads.ts chooses the requests.
  */
@@ -63,6 +74,8 @@ export class Audit {
   #backoffMs = 0;
   /** The monotonic time from which a different object count may start an audit early. */
   #earlyAuditAllowedAt = 0;
+  /** The monotonic time of the last comparison, or of the start. */
+  #comparedAt = 0;
   /** The wall time at which the last comparison that found the cache correct started. */
   #verifiedAt: number | undefined;
 
@@ -85,12 +98,14 @@ export class Audit {
   /** `spread`, from 0 to 1, keeps the audits of caches that start together apart. */
   start(spread: number): void {
     this.#jitter = 0.75 + spread / 2;
+    this.#comparedAt = this.#now;
+    this.#auditsOfProcess.add(this);
     this.#wait("interval");
   }
 
   evidence(): AuditEvidence {
     const missingMs = this.#behindSince === undefined ? undefined : this.#now - this.#behindSince;
-    const isUnverified = this.#everyMs > 0 ? this.#state === "unverified" : undefined;
+    const isUnverified = this.#everyMs > 0 ? this.#state === "unverified" || this.#isUnordered : undefined;
     const optional = omitUndefined({ missingMs, isUnverified, verifiedAt: this.#verifiedAt });
     return { isRewound: this.#isRewound, hasLostEvents: this.#state === "repairing", ...optional };
   }
@@ -121,7 +136,8 @@ export class Audit {
   /** Call it whenever the cache has been quiet for a while. If it's small, this is a whole audit. */
   async checkQuiet(): Promise<void> {
     this.#isQuiet = true;
-    if (!this.#canRun) return;
+    const spacingMs = this.#auditsOfProcess.size * this.#reads.requestsPerSample * CHECK_REQUEST_EVERY_MS;
+    if (!this.#canRun || this.#now - this.#comparedAt < spacingMs) return;
     await this.#run(
       () => this.#compare(() => this.#reads.readSample(this.#everyMs > 0), this.#state === "clean"),
       // The next check comes soon enough.
@@ -131,6 +147,7 @@ export class Audit {
 
   stop(): void {
     this.#stopped.abort();
+    this.#auditsOfProcess.delete(this);
     this.#timer?.cancel();
   }
 
@@ -139,7 +156,15 @@ export class Audit {
   }
 
   get #canRun(): boolean {
-    return !this.#isRunning && this.#state !== "repairing" && isComparableVersion(this.#version);
+    return !this.#isRunning && this.#state !== "repairing" && this.#version !== "";
+  }
+
+  get #isUnordered(): boolean {
+    return this.#version !== "" && !isComparableVersion(this.#version);
+  }
+
+  get #auditsOfProcess(): Set<Audit> {
+    return getOrCreate(audits, this.#cache.env.clock, () => new Set());
   }
 
   get #intervalMs(): number {
@@ -206,8 +231,9 @@ export class Audit {
   async #compare(read: () => Promise<Reading>, findsLostEvents: boolean): Promise<void> {
     const lists = this.#lists;
     const startedAt = this.#cache.env.clock.now();
+    this.#comparedAt = this.#now;
     const found = await read();
-    if (lists !== this.#lists || !isComparableVersion(found.listVersion)) return;
+    if (lists !== this.#lists || !(this.#isUnordered || isComparableVersion(found.listVersion))) return;
     const standsStill = found.cacheVersion === this.#version;
     if (found.isLatest && compareVersions(found.listVersion, found.cacheVersion) === -1) {
       this.#isRewound ||= standsStill;
@@ -216,7 +242,7 @@ export class Audit {
     if (standsStill && this.#isQuiet && found.differences.some((one) => this.#showsLag(one)))
       this.#behindSince ??= this.#now;
     if (this.#everyMs > 0 && findsLostEvents) this.#findLostEvents(found, startedAt);
-    if (found.hasOtherCount && standsStill) this.#auditEarly();
+    if (found.hasOtherCount && standsStill) this.auditEarly();
   }
 
   /** Whether a difference means that the cache is merely behind, and not that it has lost an event. */
@@ -267,16 +293,17 @@ export class Audit {
     this.#advance("match");
   }
 
-  /** Records that the cache was correct, unless the list itself was out of date or the cache is known to be behind. */
+  /** Records that the cache was correct, unless the list was out of date, the cache is behind, or only keys were compared. */
   #verify({ isListBehind, startedAt }: Suspicion): void {
-    if (!isListBehind && this.#behindSince === undefined) this.#verifiedAt = startedAt;
+    if (!isListBehind && this.#behindSince === undefined && !this.#isUnordered) this.#verifiedAt = startedAt;
   }
 
   /**
-   * Starts an audit now, because the API server counts a different number of objects than the cache holds. That count
-   * may be only an estimate, so early audits are limited to the same average cost as regular ones.
+   * Starts an audit now, because the API server counts a different number of objects than the cache holds, or the cache
+   * has passed one of our writes without its event. Neither is proof, so early audits are limited to the same average
+   * cost as regular ones.
    */
-  #auditEarly(): void {
+  auditEarly(): void {
     if (this.#state !== "clean" || this.#now < this.#earlyAuditAllowedAt) return;
     const { size } = takeSnapshot(this.#cache).objects;
     this.#earlyAuditAllowedAt = this.#now + (this.#everyMs * size) / OBJECTS_PER_INTERVAL;

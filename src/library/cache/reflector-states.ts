@@ -7,8 +7,9 @@
 // | listing, checking | The request fails. | backing-off, then the same again |
 // | listing, checking | An optional type isn't served. | backing-off, then listing |
 // | watching | It ends after delivering events, or has to fetch a damaged event again. | watching |
-// | watching | It has been quiet for 70 to 90 s. | still watching, during a renewal (see the end of this file) |
+// | watching | It has been quiet for 30 to 35 s. | still watching, during a renewal (see the end of this file) |
 // | watching | It fails, or ends without having delivered anything. | checking, after a backoff if it failed or ended early |
+// | watching | The type can't be watched. | backing-off, then listing |
 // | watching | Its version has expired, watches from that version keep failing, or it has skipped a damaged event. | listing |
 // | checking | The API server's version is older than ours, as after a restore of etcd. | listing |
 // | checking | It isn't. | watching |
@@ -66,9 +67,10 @@ export function afterList<T extends KubeObject>({ version, watch }: CompleteList
   return { name: "watching", version, stream: watch };
 }
 
-export function afterCheck<T extends KubeObject>({ version }: Checking, serverVersion: string): State<T> {
-  const isRewound = compareVersions(serverVersion, version) === -1;
-  return isRewound ? { name: "listing", version, reason: "rewind" } : { name: "watching", version };
+/** `written` is the newest version that this process had written before the check. A restore may undo only what the cache still lacks. */
+export function afterCheck<T extends KubeObject>({ version }: Checking, serverVersion: string, written = ""): State<T> {
+  const undone = [version, written].find((known) => compareVersions(serverVersion, known) === -1);
+  return undone ? { name: "listing", version: undone, reason: "rewind" } : { name: "watching", version };
 }
 
 /** Backs off before `next`, unless there is no delay. After a failed list or check, that is the same state again. */
@@ -76,7 +78,8 @@ export function delayed(next: Listing | Checking, delayMs: number): Listing | Ch
   return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
 }
 
-export function afterAbsentType<T extends KubeObject>({ version }: Listing | Checking, delayMs: number): State<T> {
+/** For a type that isn't served, or can't be watched. Its lists are routine, so they don't count as relists. */
+export function afterUnwatchedType<T extends KubeObject>({ version }: { version: string }, delayMs: number): State<T> {
   return delayed({ name: "listing", version, reason: "first" }, delayMs);
 }
 
@@ -111,8 +114,8 @@ export function afterRequest<T extends KubeObject>(next: State<T>, request: Reli
  * The states of a renewal, which looks for a replacement of a quiet watch. The old watch stays open meanwhile, and cancels the renewal as
  * soon as it delivers a new version.
  *
- * A new watch that is silent may be healthy or late, so the first one is a `trial` with a short timeout. Once a trial has ended on time,
- * its `successor` gets the usual timeout. `resting` is the pause after a failed trial.
+ * A new watch that is silent may be healthy or late, so the first one is a `trial` with a short timeout. If it ends on time and the old
+ * watch is suspect, a `successor` gets the usual timeout. `resting` is the pause after a failed trial.
  */
 export type Renewing = "trial" | "resting" | "successor";
 
@@ -136,15 +139,21 @@ export function afterRest(): Renewing {
   return "trial";
 }
 
+export interface WatchFacts {
+  readonly sendsBookmarks: boolean;
+  /** The old watch may be frozen, although it has missed no change. */
+  readonly isSuspect: boolean;
+}
+
 export function afterNewWatch(
   state: "trial" | "successor",
   sign: FirstSign,
-  sendsBookmarks: boolean,
+  { sendsBookmarks, isSuspect }: WatchFacts,
 ): Renewing | Renewed {
   if (sign === "change") return "missed_changes";
   // Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is busy.
   if (sign === "expired") return sendsBookmarks ? "ended" : "kept";
   if (state === "successor") return sign === "silence" ? "quiet" : "kept";
-  if (sign === "end") return "successor";
+  if (sign === "end") return isSuspect ? "successor" : "kept";
   return sign === "failure" ? "resting" : "trial";
 }

@@ -1,6 +1,5 @@
 import { IdleTimer, messageOf } from "../base/index.ts";
 import {
-  ApiError,
   compareVersions,
   isNotFound,
   isTooManyRequests,
@@ -12,6 +11,7 @@ import {
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
 import { Audit } from "./audit.ts";
 import type { Contents } from "./differences.ts";
+import { EventScreen } from "./event-screen.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
@@ -19,7 +19,7 @@ import type { BackingOff, Checking, Listing, Progress, State, Watching } from ".
 import * as transitions from "./reflector-states.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
-import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
+import { isSelectorRejected, isWatchListRefused, isWatchUnsupported, WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
 import { usualTimeoutSeconds, WatchRenewals } from "./watch-renewals.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
@@ -34,11 +34,16 @@ const MAX_IDLE_MS = 200_000;
  */
 const BEFORE_ALL_WRITES = "1";
 
+/** The pause between the lists of a type that can't be watched. It keeps the cache within the lag budget. */
+const POLL_MS = 25_000;
+
 export interface ReflectorOptions<T extends KubeObject>
   extends Omit<ListSource<T>, "validator">, Pick<RetriesOptions, "backoff" | "refusedDelayMs"> {
   readonly transform?: ObjectValidatorOptions<T>["transform"];
   /** False for a sink that cannot merge the changes among the initial events of a WatchList. Defaults to true. */
   readonly usesWatchList?: boolean;
+  /** Returns the newest version that this process has written and the sink may lack, or "". */
+  readonly writtenVersion?: () => string;
 }
 
 /** What is known about a watch when it ends. */
@@ -66,7 +71,8 @@ export class Reflector<T extends KubeObject> {
   scan: WatchOptions["scan"];
   /** @internal Opens the watches instead of the client. */
   watch: ((options: WatchOptions) => AsyncIterable<Chunk<T>>) | undefined;
-  readonly #options: ListSource<T> & { readonly counters: CacheCounters };
+  readonly #options: ReflectorOptions<T> & ListSource<T> & { readonly counters: CacheCounters };
+  readonly #screen: EventScreen<T>;
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
@@ -88,11 +94,10 @@ export class Reflector<T extends KubeObject> {
   #lastContactAt: number | undefined;
   /** Turns false for good once the API server refuses WatchList, or the bookmark that ends one doesn't arrive. */
   #supportsWatchList: boolean;
-  #sendsBookmarks = false;
   /** The type is optional, and was not served at the last attempt. */
   #isAbsent = false;
-  /** The version just before the last damaged event. If the next watch fails at the same place, it skips that event. */
-  #damagedAt: string | undefined;
+  /** The API server refused the last watch because the type doesn't support that verb. */
+  #isUnwatchable = false;
 
   constructor(options: ReflectorOptions<T>) {
     const { resource, transform, usesWatchList = true, env } = options;
@@ -100,6 +105,7 @@ export class Reflector<T extends KubeObject> {
     const validator = new ObjectValidator({ resource, transform, counters, log: env.log });
     this.#options = { ...options, counters, validator };
     this.#supportsWatchList = usesWatchList;
+    this.#screen = new EventScreen(validator);
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
@@ -131,7 +137,8 @@ export class Reflector<T extends KubeObject> {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),
       // A slow list must not be followed by another one for the same proof.
       relist: (reason) => this.state !== "listing" && this.relist(reason),
-      hasOvertakenWatch: () => this.#hasOvertakenWatch,
+      auditSoon: () => renewals.auditSoon(),
+      hasOvertakenWatch: () => this.#hasOvertakenWatch || this.#isUnwatchable,
     };
   }
 
@@ -168,7 +175,7 @@ export class Reflector<T extends KubeObject> {
   /** Returns the current resourceVersion on the API server. */
   async readVersion(signal: AbortSignal): Promise<string> {
     try {
-      return await readVersion(this.#options, signal);
+      return await readVersion(this.#options, signal, this.#isUnwatchable);
     } catch (thrown) {
       if (this.#showsAbsence(thrown)) return BEFORE_ALL_WRITES;
       throw thrown;
@@ -181,9 +188,7 @@ export class Reflector<T extends KubeObject> {
       case "listing":
         return this.#list(state).catch((thrown: unknown) => this.#retry(state, thrown));
       case "checking":
-        return readVersion(this.#options, this.#attempt.signal)
-          .then((version) => transitions.afterCheck<T>(state, version))
-          .catch((thrown: unknown) => this.#retry(state, thrown));
+        return this.#check(state).catch((thrown: unknown) => this.#retry(state, thrown));
       case "watching":
         return this.#watch(state);
       default:
@@ -193,11 +198,18 @@ export class Reflector<T extends KubeObject> {
 
   async #list(state: Listing): Promise<State<T>> {
     this.#request = undefined;
+    const polls = this.#renewals !== undefined;
     const list =
-      (await this.#listByWatch()) ?? (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded()));
+      (await this.#listByWatch()) ??
+      (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded(), polls));
     await this.#replace(list, state);
     this.#renewals?.listed(list.version);
     return transitions.afterList(list);
+  }
+
+  async #check(state: Checking): Promise<State<T>> {
+    const written = this.#options.writtenVersion?.();
+    return transitions.afterCheck(state, await readVersion(this.#options, this.#attempt.signal), written);
   }
 
   /** Returns undefined if a paged list is necessary. */
@@ -249,13 +261,24 @@ export class Reflector<T extends KubeObject> {
     const { sink, resource } = this.#options;
     this.#succeeded();
     this.#failures.clear();
-    this.#renewals?.absent();
+    this.#renewals?.unwatched();
     if (!this.#isAbsent) {
       this.#isAbsent = true;
       this.#log.note("info", "Optional resource type is not served, continuing without it", resource, {});
       await sink.draft().commit(state.version || BEFORE_ALL_WRITES, false);
     }
-    return transitions.afterAbsentType(state, this.#retries.delayAfter(thrown));
+    return transitions.afterUnwatchedType(state, this.#retries.delayAfter(thrown));
+  }
+
+  /** Keeps the cache of a type that can't be watched current with lists. That isn't a failure either. */
+  #poll(progress: Progress): State<T> {
+    const { resource } = this.#options;
+    if (!this.#isUnwatchable)
+      this.#log.note("info", "Resource type cannot be watched, listing it periodically", resource, {});
+    this.#isUnwatchable = true;
+    this.#failures.clear();
+    this.#renewals?.unwatched();
+    return transitions.afterUnwatchedType(progress, POLL_MS);
   }
 
   #retry(state: Listing | Checking, thrown: unknown): State<T> | Promise<State<T>> {
@@ -263,9 +286,7 @@ export class Reflector<T extends KubeObject> {
     if (this.#showsAbsence(thrown)) return this.#awaitType(state, thrown);
     this.#countListFailure(thrown);
     this.#failures.add(thrown);
-    const { labelSelector, fieldSelector } = this.#options.scope;
-    const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
-    if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
+    if (isSelectorRejected(this.#options.scope, thrown)) this.selectorRejected.resolve();
     return transitions.delayed(state, this.#retries.delayAfter(thrown));
   }
 
@@ -289,6 +310,7 @@ export class Reflector<T extends KubeObject> {
       ...(this.scan && { scan: this.scan }),
       onOpen: () => {
         this.#succeeded();
+        this.#isUnwatchable = false;
         if (!isList) this.#failures.opened();
         sink.opened?.();
       },
@@ -331,23 +353,22 @@ export class Reflector<T extends KubeObject> {
         }
       }
     } catch (thrown) {
-      if (!signal.aborted) {
-        outcome.failure = thrown;
-        this.#failures.add(thrown);
-        this.#failed(thrown);
-        return this.#restart(progress, this.#restarts.afterFailure(progress.version, elapsedMs(), thrown), false);
-      }
+      if (!signal.aborted) return this.#afterFailure(progress, outcome, elapsedMs(), thrown);
     } finally {
       timer?.stop();
       this.#closed(outcome, signal.aborted);
     }
     if (outcome.isIdle || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
-    return this.#afterAbort(progress);
-  }
-
-  #afterAbort(progress: Progress): State<T> {
     if (this.#request) return this.#restart(progress, { reason: "relist" }, false);
     return transitions.afterClosedWatch(progress);
+  }
+
+  #afterFailure(progress: Progress, outcome: Outcome, durationMs: number, thrown: unknown): State<T> {
+    if (this.#renewals && isWatchUnsupported(thrown)) return this.#poll(progress);
+    outcome.failure = thrown;
+    this.#failures.add(thrown);
+    this.#failed(thrown);
+    return this.#restart(progress, this.#restarts.afterFailure(progress.version, durationMs, thrown), false);
   }
 
   #delivered(events: readonly WatchEvent<T>[], { version }: Progress, outcome: Outcome): void {
@@ -369,7 +390,7 @@ export class Reflector<T extends KubeObject> {
   #endIfIdle(outcome: Outcome): IdleTimer {
     const { sink, resource, env } = this.#options;
     return new IdleTimer(env.clock, MAX_IDLE_MS, () => {
-      if (!this.#sendsBookmarks) return;
+      if (!this.#screen.hasSeenBookmark) return;
       outcome.isIdle = true;
       this.#attempt.abort();
       sink.interrupted?.(
@@ -395,33 +416,13 @@ export class Reflector<T extends KubeObject> {
     return transitions.afterWatch(progress, restart, { wasSilent, request: this.#request });
   }
 
-  /**
-   * Validates a chunk of events, and returns those for the sink. If an event doesn't identify its object, the result
-   * stops there and `isComplete` is false, so that the next watch requests it again. If it's damaged the second time
-   * too, we skip it so that it doesn't block the other events, and relist when that watch ends.
-   */
-  #accept(events: readonly WatchEvent<T>[], progress: Progress): { events: WatchEvent<T>[]; isComplete: boolean } {
+  #accept(chunk: Chunk<T>, progress: Progress): ReturnType<EventScreen<T>["accept"]> {
     const after = progress.version;
-    const valid: WatchEvent<T>[] = [];
-    let isComplete = true;
-    for (const received of events) {
-      const event = this.#options.validator.validate(received);
-      if (!event) {
-        isComplete = this.#damagedAt === progress.version;
-        this.#damagedAt = progress.version;
-        if (!isComplete) break;
-        progress.hasSkipped = true;
-        continue;
-      }
-      valid.push(event);
-      const version = event.type === "BOOKMARK" ? event.resourceVersion : event.object?.metadata.resourceVersion;
-      if (version) progress.version = version;
-      if (event.type === "BOOKMARK") this.#sendsBookmarks = true;
-    }
+    const accepted = this.#screen.accept(chunk, progress);
     // After a skipped event, the watch no longer shows all changes.
-    if (valid.length > 0 && !progress.hasSkipped)
-      for (const observer of this.observers) observer.received(this.#opened, after, valid);
-    return { events: valid, isComplete };
+    if (accepted.events.length > 0 && !progress.hasSkipped)
+      for (const observer of this.observers) observer.received(this.#opened, after, accepted.events);
+    return accepted;
   }
 
   #countListFailure(thrown: unknown): void {

@@ -20,7 +20,7 @@ export interface WatchEvidence {
   readonly missingMs?: number;
   /** An audit has proven that the cache lacks a change that no watch will deliver. */
   readonly hasLostEvents?: boolean;
-  /** A difference has survived a relist, so audits can no longer vouch for the cache. Undefined without audits. */
+  /** A difference has survived a relist, or versions have no order, so audits can't vouch for the cache. Undefined without audits. */
   readonly isUnverified?: boolean;
   /** The wall time at which the last audit without a difference started. */
   readonly verifiedAt?: number;
@@ -33,6 +33,8 @@ export interface WatchSource {
   evidence(): WatchEvidence;
   /** Like `Informer.relist`. Only a reflector has it: an informer of client-node cannot be made to list. */
   readonly relist?: (reason: RelistRequest) => boolean;
+  /** Starts an audit early, if its budget allows. */
+  readonly auditSoon?: () => void;
   /** Returns how often its version has gone back. A cache that follows it gets no bookmarks, so its own version may not show that. */
   readonly rewinds?: () => number;
   /** Returns true if its last list was only meant to overtake a late or silent watch. What such a list finds isn't lost, just not delivered yet. */

@@ -1,5 +1,5 @@
 import { type Clock, messageOf } from "../base/index.ts";
-import { ApiError } from "../kube/index.ts";
+import { ApiError, type Scope } from "../kube/index.ts";
 import { type FailureReason, reasonOf } from "./metrics.ts";
 import type { StaleReason } from "./stale-reasons.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
@@ -43,6 +43,15 @@ export function mayHideConversion(reason: StaleReason | undefined): boolean {
 /** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */
 export function isWatchListRefused(thrown: unknown): boolean {
   return thrown instanceof ApiError && [400, 405, 422].includes(thrown.status);
+}
+
+/** Returns true if a watch has failed because the type doesn't support that verb, as with `metrics.k8s.io`. */
+export function isWatchUnsupported(thrown: unknown): boolean {
+  return thrown instanceof ApiError && thrown.status === 405;
+}
+
+export function isSelectorRejected({ labelSelector, fieldSelector }: Scope, thrown: unknown): boolean {
+  return thrown instanceof ApiError && thrown.status === 400 && Boolean(labelSelector || fieldSelector);
 }
 
 type Failures = Required<Pick<WatchEvidence, "failure" | "error" | "failingMs">>;

@@ -1,5 +1,12 @@
 import { IdleTimer, messageOf, pause } from "../base/index.ts";
-import { isExpired, type KubeObject, resourceName, type WatchOptions } from "../kube/index.ts";
+import {
+  compareVersions,
+  isComparableVersion,
+  isExpired,
+  type KubeObject,
+  resourceName,
+  type WatchOptions,
+} from "../kube/index.ts";
 import type { Audit } from "./audit.ts";
 import type { AuditedCache } from "./differences.ts";
 import { readError } from "./list.ts";
@@ -12,29 +19,37 @@ import {
   type Progress,
   type Renewed,
   type Renewing,
+  type WatchFacts,
 } from "./reflector-states.ts";
 import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 import type { WatchFailures } from "./watch-failures.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
 
+/**
+ * A trial starts after this long without a new version, or after the last trial. That's about how long a frozen watch
+ * can hide a change, and as long as client-node 2 lets a watch be silent.
+ */
+const TRIAL_AFTER_MS = 30_000;
+/** Up to this much is added per cache, so that caches that start together don't send their trials together. */
+const JITTER_MS = 5_000;
 /** A cache counts as quiet after this long without a new version. Bookmarks usually arrive once a minute. */
 const QUIET_MS = 70_000;
-/** Up to this much is added per cache, so that caches that start together don't renew together. */
-const JITTER_MS = 20_000;
+const QUIET_JITTER_MS = 20_000;
 /**
- * A watch that opened less than this long ago is left for the next check, which comes within two minutes of its start.
+ * A silent watch is replaced at this age, just before its shortest timeout. A frozen one would otherwise miss its end
+ * and count as a failure.
  */
-const MIN_AGE_MS = 20_000;
+const MAX_SILENT_MS = 240_000;
 
 /**
- * We ask the API server to end a trial watch after 5 s. If it's still open after 55 s, we assume that it's dead. That
- * leaves room for a watch that works, but is 45 s behind.
+ * We ask the API server to end a trial after 15 s, which leaves time for it between two bookmarks of a healthy watch. If
+ * it's still open after 65 s, we assume that it's dead. That leaves room for a watch that works, but is 45 s behind.
  */
-const TRIAL_LIMIT_MS = 55_000;
+const TRIAL_LIMIT_MS = 65_000;
 /** Once the cache has stalled, a trial gets much longer, so that a very slow watch can still deliver. */
 const LAST_TRIAL_LIMIT_MS = 200_000;
 /** The idle timeout is longer than both trial limits, so that it never ends a trial first. */
-const TRIAL = { timeoutSeconds: 5, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS } as const;
+const TRIAL = { timeoutSeconds: 15, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS } as const;
 
 /** The pause after a failed trial. It's short enough for a frozen watch to heal within 30 s after an outage. */
 const RETRY_MS = 20_000;
@@ -70,13 +85,16 @@ interface Step<T extends KubeObject> {
 }
 
 /**
- * Replaces the watch of a cache that hasn't moved for 70 to 90 s, in case it has silently died.
+ * Tests the watch of a cache that hasn't moved for 30 to 35 s, and replaces it if it has silently died.
  *
  * Suppose that a load balancer stops forwarding a Job watch, but keeps the connection open. From here, that looks just
  * like a cluster in which no Job changes. So we open a short trial watch from the same resourceVersion, while the old
  * one stays open. If the trial delivers a change that the old watch doesn't, it takes over. If it ends on time without
  * one, the cache has missed nothing. If it neither delivers nor ends, it counts as a dead watch, which is evidence that
  * the cache is stale.
+ *
+ * Giving every watch a short timeout would be simpler, but the cache would then stop whenever the API server rejects new
+ * requests, and a watch that is merely late would start over each time.
  *
  * A renewal is canceled as soon as the old watch delivers a new version. reflector-states.ts has the states of a
  * renewal and their transitions.
@@ -86,7 +104,7 @@ export class WatchRenewals<T extends KubeObject> {
   readonly #failures: WatchFailures;
   readonly #audit: Audit;
   readonly #counters: ReturnType<typeof renewalCounters>;
-  #timer: IdleTimer | undefined;
+  #timers: { readonly trial: IdleTimer; readonly quiet: IdleTimer } | undefined;
   #watch: Watch<T> | undefined;
   /** Set during a renewal. Closes its watches. */
   #renewal: AbortController | undefined;
@@ -94,6 +112,13 @@ export class WatchRenewals<T extends KubeObject> {
    * A version that the API server has reported as expired, so no new watch can start there. The next list clears it.
    */
   #expiredVersion: string | undefined;
+  /**
+   * The last bookmark of a trial, until the cache moves. No change lies between the cache's version and this one, so new
+   * watches start here, and still work after the cache's own version has expired.
+   */
+  #trialVersion: string | undefined;
+  /** When the cache's version last changed, or its watch was opened (monotonic time). */
+  #movedAt = 0;
   /** How many trials in a row were dead. Any delivery resets it, and so does a watch that the API server ends. */
   #deadWatches = 0;
   #deliveredAt: number;
@@ -124,18 +149,24 @@ export class WatchRenewals<T extends KubeObject> {
   listed(version: string): void {
     this.#audit.listed(version);
     this.#expiredVersion = undefined;
-    this.#timer?.reset();
+    this.#moved();
   }
 
-  /** An optional type that is not served needs no watch. */
-  absent(): void {
+  auditSoon(): void {
+    this.#audit.auditEarly();
+  }
+
+  /** A type that isn't served, or can't be watched, needs no trial and no audit. */
+  unwatched(): void {
     this.listed("");
     this.#deadWatches = 0;
   }
 
   /** Yields the events of a watch and of those that replace it. The caller keeps `progress` current, and calls `received`. */
   async *follow(watch: Watch<T>, signal: AbortSignal): AsyncGenerator<Chunk<T>, void, void> {
-    this.#timer ??= this.#start();
+    this.#timers ??= this.#start();
+    this.#timers.trial.reset();
+    this.#movedAt = this.#now;
     this.#watch = watch;
     const close = (): void => {
       this.#cancelRenewal();
@@ -166,12 +197,13 @@ export class WatchRenewals<T extends KubeObject> {
   received(events: Chunk<T>, version: string): void {
     this.#noteDelivery(events);
     if (!this.#audit.moveTo(version)) return;
-    this.#timer?.reset();
+    this.#moved();
     this.#cancelRenewal();
   }
 
   stop(): void {
-    this.#timer?.stop();
+    this.#timers?.trial.stop();
+    this.#timers?.quiet.stop();
     this.#audit.stop();
   }
 
@@ -179,11 +211,28 @@ export class WatchRenewals<T extends KubeObject> {
     return this.#cache.env.clock.monotonic();
   }
 
-  #start(): IdleTimer {
+  #start(): { trial: IdleTimer; quiet: IdleTimer } {
     const { clock, random } = this.#cache.env;
     const spread = random();
     this.#audit.start(spread);
-    return new IdleTimer(clock, QUIET_MS + Math.floor(spread * JITTER_MS), () => void this.#onQuiet());
+    return {
+      trial: new IdleTimer(clock, TRIAL_AFTER_MS + Math.floor(spread * JITTER_MS), () => void this.#renew()),
+      quiet: new IdleTimer(clock, QUIET_MS + Math.floor(spread * QUIET_JITTER_MS), () => {
+        if (this.#watch?.request) void this.#audit.checkQuiet();
+      }),
+    };
+  }
+
+  #moved(): void {
+    this.#movedAt = this.#now;
+    this.#trialVersion = undefined;
+    this.#timers?.trial.reset();
+    this.#timers?.quiet.reset();
+  }
+
+  /** Whether the old watch should go although it has missed no change: it has missed a bookmark, or is about to time out. */
+  get #isWatchSuspect(): boolean {
+    return this.#now - this.#movedAt >= (this.#trialVersion === undefined ? MAX_SILENT_MS : QUIET_MS);
   }
 
   #noteDelivery(events: Chunk<T>): void {
@@ -199,35 +248,40 @@ export class WatchRenewals<T extends KubeObject> {
   }
 
   /** Runs one renewal, from the first trial until the watch is kept, replaced or ended. */
-  async #onQuiet(): Promise<void> {
+  async #renew(): Promise<void> {
     const watch = this.#watch;
-    if (!watch?.request) return;
-    void this.#audit.checkQuiet();
-    if (this.#renewal || this.#now - watch.request.openedAt < MIN_AGE_MS) return;
-    const { version } = watch.progress;
-    let step: Step<T> = { state: afterQuiet(watch.progress, version === this.#expiredVersion) };
+    // Where versions have no order, a new watch may start from the beginning and replay every object.
+    if (!watch?.request || this.#renewal || !isComparableVersion(watch.progress.version)) return;
+    const version = (): string => this.#trialVersion ?? watch.progress.version;
+    let step: Step<T> = { state: afterQuiet(watch.progress, version() === this.#expiredVersion) };
     while (step.state === "trial" || step.state === "resting" || step.state === "successor") {
       this.#renewal ??= new AbortController();
       const { signal } = this.#renewal;
-      step = await this.#step(step.state, version, signal);
+      step = await this.#step(step.state, version(), signal);
       if (step.state === "missed_changes") await pause(this.#cache.env.clock, HEAD_START_MS, signal);
       if (signal.aborted) return;
     }
-    if (step.state === "kept" || step.state === "ended") {
+    this.#finish(watch, step.state, step.request);
+  }
+
+  #finish(watch: Watch<T>, state: Renewed, request: WatchRequest<T> | undefined): void {
+    this.#timers?.trial.reset();
+    if (state === "kept" || state === "ended") {
       this.#cancelRenewal();
-      if (step.state === "ended") this.#replace(watch, undefined);
+      if (state === "ended") this.#replace(watch, undefined);
       return;
     }
     this.#renewal = undefined;
-    this.#counters[step.state].inc();
-    if (step.state === "missed_changes")
+    this.#counters[state].inc();
+    if (state === "missed_changes")
       this.#cache.env.log.info("Replaced a watch that had missed changes", { resource: this.#resourceName });
-    this.#replace(watch, step.request);
+    this.#replace(watch, request);
   }
 
   #replace(watch: Watch<T>, request: WatchRequest<T> | undefined): void {
     const old = watch.request;
     watch.request = request;
+    this.#movedAt = this.#now;
     old?.close();
     if (request) watch.onReplaced(request);
   }
@@ -249,13 +303,17 @@ export class WatchRenewals<T extends KubeObject> {
     if (state === "successor") {
       const options = { resourceVersion, timeoutSeconds: usualTimeoutSeconds(random) };
       const { request, sign } = await this.#try(options, SETTLE_MS, signal);
-      return { state: afterNewWatch(state, sign, this.#sendsBookmarks), request };
+      return { state: afterNewWatch(state, sign, this.#facts), request };
     }
     const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
     const { request, sign } = await this.#try({ resourceVersion, ...TRIAL }, limitMs, signal);
     if (sign !== "change") request.close();
     if (!signal.aborted) this.#noteTrial(sign);
-    return { state: afterNewWatch(state, sign, this.#sendsBookmarks), request };
+    return { state: afterNewWatch(state, sign, this.#facts), request };
+  }
+
+  get #facts(): WatchFacts {
+    return { sendsBookmarks: this.#sendsBookmarks, isSuspect: this.#isWatchSuspect };
   }
 
   #noteTrial(sign: FirstSign): void {
@@ -288,7 +346,7 @@ export class WatchRenewals<T extends KubeObject> {
     signal.addEventListener("abort", () => request.close(), { signal: abort.signal });
     const limit = Promise.withResolvers<undefined>();
     const timer = env.clock.setTimer(() => limit.resolve(undefined), limitMs);
-    const sign = await this.#awaitFirstSign(request, limit.promise).catch((thrown: unknown): FirstSign => {
+    const sign = await this.#awaitFirstSign(request, limit.promise, signal).catch((thrown: unknown): FirstSign => {
       if (!signal.aborted) this.#noteFailure(thrown, options.resourceVersion);
       return isExpired(thrown) ? "expired" : "failure";
     });
@@ -296,16 +354,23 @@ export class WatchRenewals<T extends KubeObject> {
     return { request, sign: sign === "silence" && !isOpen ? "no_response" : sign };
   }
 
-  /** Drops bookmarks, because the cache's version must not move while two watches depend on it. */
-  async #awaitFirstSign(request: WatchRequest<T>, limit: Promise<undefined>): Promise<FirstSign> {
+  /** Keeps bookmarks from the cache, because its version must not move while two watches depend on it. */
+  async #awaitFirstSign(request: WatchRequest<T>, limit: Promise<undefined>, signal: AbortSignal): Promise<FirstSign> {
     for (;;) {
       const next = await Promise.race([request.peek(), limit]);
       if (!next) return "silence";
       if (next.done) return "end";
       if (next.value.some(({ type }) => type !== "BOOKMARK")) return "change";
-      if (next.value.length > 0) this.#noteDelivery(next.value);
+      const last = next.value.at(-1);
+      if (last?.type === "BOOKMARK" && !signal.aborted) this.#noteTrialBookmark(last.resourceVersion, next.value);
       await request.take();
     }
+  }
+
+  #noteTrialBookmark(version: string, events: Chunk<T>): void {
+    this.#noteDelivery(events);
+    const known = this.#trialVersion ?? this.#watch?.progress.version ?? "";
+    if (compareVersions(version, known) === 1) this.#trialVersion = version;
   }
 
   /**

@@ -73,22 +73,44 @@ describe.each(["Manager", "informerSource", "makeInformer"] as const)("a cache o
 });
 
 describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (kind) => {
-  it.each([
-    [69, "quiet 0,missed_changes 1"],
-    [81, "quiet 1,missed_changes 0"],
-  ])("renews a frozen watch 70 s later, and counts a change after %i s as %s", async (seconds, renewals) => {
+  it.each([0, 10, 23, 38, 50, 75, 130, 200])(
+    "receives a change within 35 s if it comes %i s after the watch froze",
+    async (seconds) => {
+      await using scene = await start(kind);
+      scene.faults.withholdBookmarks(jobs);
+      scene.faults.halfOpen();
+      await scene.advance(seconds);
+      scene.create("missed");
+      await scene.advance(35);
+      expect(scene.seen).toContain("shop/missed");
+      expect(scene).toMatchObject({ lines: [], lists: 0 });
+      expect(await scene.renewals()).toMatch(/missed_changes 1$/);
+      expect(scene.messages).toContain("Replaced a watch that had missed changes");
+    },
+  );
+
+  it("replaces a frozen watch that has missed only bookmarks, without a list although its version has expired", async () => {
     await using scene = await start(kind);
+    await scene.advance(60);
+    const frozenAt = await scene.find(/^store_resource_version.* (\d+)/gm);
     scene.faults.halfOpen();
-    await scene.advance(seconds);
-    scene.create("missed");
-    await scene.advance(10);
-    expect(scene.seen).toContain("shop/missed");
-    expect(await scene.renewals()).toBe(renewals);
-    expect(scene).toMatchObject({ lines: [], lists: 0 });
-    expect(scene.messages.includes("Replaced a watch that had missed changes")).toBe(seconds === 69);
+    scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+    await scene.advance(45);
+    scene.rewrite = (path) => {
+      if (!path.includes(`resourceVersion=${frozenAt}&`)) return path;
+      throw new ApiError({ status: 410, reason: "Expired", message: "too old resource version" });
+    };
+    await scene.advance(55);
+    scene.create("next");
+    await scene.advance(0);
+    expect([scene.seen.has("shop/next"), scene.lists, await scene.renewals()]).toEqual([
+      true,
+      0,
+      "quiet 3,missed_changes 0",
+    ]);
   });
 
-  it.each([60, 72])("keeps a watch that works if new requests start to fail after %i s", async (seconds) => {
+  it.each([10, 25, 60])("keeps a watch that works if new requests start to fail after %i s", async (seconds) => {
     await using scene = await start(kind);
     await scene.advance(seconds);
     scene.faults.failRequests({ status: 500 });
@@ -104,18 +126,18 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     scene.faults.halfOpen();
     scene.create("missed");
     scene.faults.failRequests({ match: { verb: "watch" }, status: 429, times: 1 });
-    await scene.advance(95);
+    await scene.advance(45);
     expect([scene.seen.has("shop/missed"), scene.lists]).toEqual([true, 0]);
   });
 
   it("keeps a watch that works if a change arrives during its trial", async () => {
     await using scene = await start(kind);
-    await scene.advance(72);
+    await scene.advance(25);
     scene.create("next");
     await scene.advance(0);
     expect(scene.seen).toContain("shop/next");
     const { requests } = scene;
-    await scene.advance(60);
+    await scene.advance(30);
     expect([await scene.renewals(), scene.requests]).toEqual(["quiet 1,missed_changes 0", requests]);
   });
 
@@ -241,8 +263,9 @@ it.each([
   await using scene = await start("Manager");
   scene.faults.withholdBookmarks(jobs, !sends);
   scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+  await scene.advance(60);
   scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 2 });
-  await scene.advance(400);
+  await scene.advance(340);
   expect(scene).toMatchObject({ lines: [], lists });
 });
 

@@ -141,8 +141,8 @@ describe("the state that a controller exports for its cache", () => {
   });
 
   it.each([
-    [100, ["ok"]],
-    [150, ["ok", "stalled", "ok"]],
+    [70, ["ok"]],
+    [130, ["ok", "stalled", "ok"]],
   ])("needs two dead watches without a write, in a freeze of %i s", async (seconds, states) => {
     await using scene = await startScene();
     await scene.run(130);
