@@ -52,7 +52,7 @@ interface Question {
 const QUESTIONS: readonly Question[] = [
   {
     heading: "Does a stale cache delay reconciles?",
-    pattern: /stale_sync_|_lag_guard_|_unattributed_writes_|_read_waits_/,
+    pattern: /stale_sync_|_lag_guard_|_unattributed_writes_|_read_waits_|_corrected_reads_/,
   },
   { heading: "How stale is each cache?", pattern: /_resource_version$|^stalewatch_(own_)?cache_/ },
   { heading: "Why are objects requeued, and how late?", pattern: /^requeue|_triggers_total$/ },

@@ -4,6 +4,7 @@ import type { CacheConditions } from "./conditions.ts";
 import type { EventHandlers, Registration } from "./event-handlers.ts";
 import type { HeldEvents } from "./held-events.ts";
 import type { CacheCounters } from "./metrics.ts";
+import type { PendingWrites } from "./pending-writes.ts";
 import type { Store } from "./store.ts";
 
 /** A change on its way to the store, or something that must not overtake one. */
@@ -17,6 +18,7 @@ export type Delta<T extends KubeObject> =
 
 export interface DeltaQueueOptions<T extends KubeObject> {
   readonly store: Store<T>;
+  readonly pendingWrites: PendingWrites<T>;
   readonly handlers: EventHandlers<T>;
   readonly conditions: CacheConditions;
   readonly counters: CacheCounters;
@@ -164,14 +166,16 @@ export class DeltaQueue<T extends KubeObject> {
   }
 
   #put(object: DeepReadonly<T>, undecodable?: string): void {
-    const { store, handlers } = this.#options;
+    const { store, pendingWrites, handlers } = this.#options;
     const old = store.put(object, undecodable);
+    pendingWrites.applied(object.metadata, false);
     handlers.deliver(old ? { type: "update", object, old, cause: "watch" } : { type: "add", object, cause: "watch" });
   }
 
   #delete({ metadata }: DeepReadonly<KubeObject>, finalState: DeepReadonly<T> | undefined): void {
-    const { store, handlers } = this.#options;
+    const { store, pendingWrites, handlers } = this.#options;
     const old = store.remove(metadata, metadata.resourceVersion);
+    pendingWrites.applied(metadata, true);
     if (!old) return;
     handlers.deliver({ type: "delete", object: finalState ?? old, tombstone: !finalState, cause: "watch" });
   }
@@ -183,11 +187,12 @@ export class DeltaQueue<T extends KubeObject> {
 
   /** Swaps a list into the store, and then delivers its differences from the old contents, one object per step. */
   *#replace(draft: Store<T>, version: string, rewind: boolean): Generator<void> {
-    const { store, handlers, conditions } = this.#options;
+    const { store, pendingWrites, handlers, conditions } = this.#options;
     const isFirst = this.#lists === 0;
     const cause = isFirst ? "list" : "relist";
     const count = this.#missedChangeCounter();
     store.swap(draft, version);
+    pendingWrites.listed(rewind);
     const previous = draft;
     this.#lists += 1;
     if (rewind) {

@@ -2,7 +2,7 @@
 //
 // Start by following a watch event through reflector.ts, sink.ts, delta-queue.ts, store.ts and event-handlers.ts, which
 // informer.ts connects. reflector-states.ts has a watch's states and transitions. watch-renewals.ts replaces a silent
-// watch, and audit.ts finds lost events.
+// watch, and audit.ts finds lost events. pending-writes.ts and overlay.ts let reads see what the process has written.
 export type {
   HandlerRegistration,
   InformerEvent,
@@ -31,6 +31,7 @@ export {
   listFailures,
   reasonOf,
 } from "./metrics.ts";
+export type { SentWrite } from "./pending-writes.ts";
 export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";

@@ -339,7 +339,7 @@ export class Reflector<T extends KubeObject> {
     const elapsedMs = (): number => env.clock.monotonic() - startedAt;
     const outcome: Outcome = { isEmpty: true };
     if (stream) this.#failures.opened();
-    const timer = this.#renewals ? undefined : this.#endIfIdle(outcome);
+    const timer = this.#endIfIdle(outcome);
     try {
       for await (const chunk of watch) {
         timer?.reset();
@@ -386,8 +386,9 @@ export class Reflector<T extends KubeObject> {
     if (!isAborted) this.#options.sink.interrupted?.(failure);
   }
 
-  /** Ends the current watch if its bookmarks stop. Each delivery must reset the result. */
-  #endIfIdle(outcome: Outcome): IdleTimer {
+  /** Ends the current watch if its bookmarks stop, unless renewals look after it. Each delivery must reset the result. */
+  #endIfIdle(outcome: Outcome): IdleTimer | undefined {
+    if (this.#renewals) return undefined;
     const { sink, resource, env } = this.#options;
     return new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       if (!this.#screen.hasSeenBookmark) return;

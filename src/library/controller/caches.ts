@@ -25,7 +25,22 @@ export interface CachedResource {
   readonly groupResource: string;
   /** The informer, which other controllers may share. */
   readonly cache: Informer;
+  /** Reads it together with the process's pending writes. Unlike the listers that users get, it counts nothing. */
+  readonly overlay: Lister<KubeObject>;
   readonly matchesSelector: LabelMatcher;
+}
+
+/** Whether an object is in the cache's namespace. */
+export function covers({ resource, scope }: CachedResource, ref: { readonly namespace?: string | undefined }): boolean {
+  return !resource.namespaced || !scope.namespace || scope.namespace === ref.namespace;
+}
+
+export function latestMetadata(
+  { overlay, cache }: CachedResource,
+  ref: ObjectRef,
+): DeepReadonly<ObjectMeta> | undefined {
+  const key = keyOf(ref);
+  return (overlay.get(key) ?? cache.lister.get(key))?.metadata;
 }
 
 export function sourceOptions<T extends KubeObject>(source: Source<T>): SourceOptions<T> {
@@ -98,15 +113,16 @@ export class ControllerCaches {
   }
 
   /** Throws `NOT_CACHED`, or `BAD_CONTROLLER` if the cache lacks fields of this declaration. */
-  lister<O extends KubeObject>(resource: Resource<O>): Lister<O> {
+  toRead(resource: Resource): CachedResource {
     const cached = this.require(resource);
     this.#requireFieldsOf(resource, cached);
-    return cached.cache.lister as Lister<O>;
+    return cached;
   }
 
-  /** Metadata of a cached object; undefined if the object or its type is not cached. */
+  /** The latest metadata that we have of an object, even if we've just deleted it. Undefined if its type is not cached. */
   metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
-    return this.get(resource)?.cache.lister.get(keyOf(ref))?.metadata;
+    const cached = this.get(resource);
+    return cached && latestMetadata(cached, ref);
   }
 
   /**
@@ -122,7 +138,7 @@ export class ControllerCaches {
     // Of the field selectors, we evaluate only the name, because it's the one that never changes.
     const names = parseFieldSelector(fieldSelector).filter(({ path }) => path === "metadata.name");
     if (names.some(({ op, value }) => (value === metadata.name) !== (op === "="))) return false;
-    return cached.matchesSelector(metadata.labels) || this.metadataOf(resource, metadata) !== undefined;
+    return cached.matchesSelector(metadata.labels) || cached.cache.lister.get(keyOf(metadata)) !== undefined;
   }
 
   #requireFieldsOf(resource: Resource, cached: CachedResource): void {
@@ -139,7 +155,14 @@ export class ControllerCaches {
   #add(resource: Resource, scope: Scope, cache: Informer): void {
     const groupResource = groupResourceOf(resource);
     const matchesSelector = parseLabelSelector(scope.labelSelector ?? "");
-    this.#byGroupResource.set(groupResource, { resource, scope, groupResource, cache, matchesSelector });
+    this.#byGroupResource.set(groupResource, {
+      resource,
+      scope,
+      groupResource,
+      cache,
+      overlay: cache.overlay(),
+      matchesSelector,
+    });
   }
 }
 

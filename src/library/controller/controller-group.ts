@@ -26,7 +26,9 @@ import {
 } from "../cache/index.ts";
 import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
 import type { SweepContext } from "./api.ts";
+import { CachedReads } from "./consistency/cached-reads.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
+import { overlayingClient } from "./consistency/overlaying-client.ts";
 import { OwnCacheState } from "./consistency/own-cache-state.ts";
 import { NO_CONTROLLER, ProcessWrites } from "./consistency/process-writes.ts";
 import { ReadWait } from "./consistency/read-wait.ts";
@@ -55,8 +57,8 @@ export interface BaseManagerOptions {
    */
   auditEvery?: string | number;
   /**
-   * Whether a reconcile first waits for what other controllers had written when it was triggered, and whether `caughtUp` waits. That takes
-   * at most two seconds per reconcile. Defaults to true.
+   * Whether to wait for the few writes that `cached` can't show at once, such as a change of scale. A reconcile waits for those of other
+   * controllers, and `caughtUp` for all. That takes at most two seconds per reconcile. Defaults to true.
    */
   readWait?: boolean;
   /** In the format of Kubernetes, such as "StaleControllerConsistencyJob=false". */
@@ -259,8 +261,10 @@ export class ControllerGroup {
     const { signal: stop, client, electionClient = client, namespace = "default" } = options;
     const env = resolveEnv(options.env);
     const { leaderElection, cacheName, cacheBackoff, startWhen, transformOf, independent } = this.#options;
+    const processWrites = new ProcessWrites(env);
+    const overlaying = overlayingClient(client, (resource) => processWrites.cachesOf(resource));
     const lease = leaderElection && { namespace, ...leaderElection.lease };
-    const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, client, env);
+    const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, overlaying, env);
     const informers = new InformerSet({
       client,
       resyncPeriodMs: this.#syncPeriodMs,
@@ -269,14 +273,14 @@ export class ControllerGroup {
     });
     this.#informers = informers;
     const host: ControllerHost = {
-      client: leadership?.client ?? client,
+      client: leadership?.client ?? overlaying,
       clientUsage: () => (client instanceof KubeClient ? client.usage() : undefined),
       env,
       syncPeriodMs: this.#syncPeriodMs,
       fieldManager: this.#options.fieldManager,
       writeSpans: new WriteSpans(),
       waitsBeforeReads: this.#options.readWait !== false,
-      processWrites: new ProcessWrites(env),
+      processWrites,
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);
         if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env, this.auditEveryMs);
@@ -286,7 +290,7 @@ export class ControllerGroup {
       waitsForOwnWrites: (kind) => this.#gates.get(consistencyGate(kind)) ?? true,
     };
     const attach = (controller: ManagedController): RunningController => {
-      const running = controller.attach(controller.everyReplica ? { ...host, client } : host);
+      const running = controller.attach(controller.everyReplica ? { ...host, client: overlaying } : host);
       this.#running.push(running);
       return running;
     };
@@ -391,9 +395,10 @@ function sharedAccess(
   { client, processWrites, waitsBeforeReads, env }: ControllerHost,
   stop: AbortSignal,
 ): SharedAccess {
-  const options = { controller: NO_CONTROLLER, isEnabled: waitsBeforeReads, env };
+  const options = { controller: NO_CONTROLLER, isEnabled: waitsBeforeReads, seesPendingWrites: true, env };
+  const reads = new CachedReads({ ...options, meter: env.meter });
   return {
-    cached: (resource) => processWrites.lister(resource),
+    cached: (resource) => reads.lister(processWrites.toRead(resource)),
     caughtUp: () => new ReadWait({ ...options, caches: processWrites.caches }).caughtUp(stop),
     write: processWrites.recording(NO_CONTROLLER, client),
   };

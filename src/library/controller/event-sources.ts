@@ -6,7 +6,7 @@
 //
 // Keys from the first list and from resyncs get a low priority, so that they don't delay real changes.
 import { callHandler, type Env, errorFields, immediateResult } from "../base/index.ts";
-import { handlerErrors, type HandlerRegistration, type InformerEvent } from "../cache/index.ts";
+import { handlerErrors, type HandlerRegistration, type InformerEvent, type Lister } from "../cache/index.ts";
 import {
   type DeepReadonly,
   isUndecodable,
@@ -76,7 +76,10 @@ export class EventSources {
 
   constructor(sources: EventSourcesOptions) {
     this.#sources = sources;
-    this.#mapContext = { cached: (resource) => sources.caches.lister(resource) };
+    this.#mapContext = {
+      cached: <O extends KubeObject>(resource: Resource<O>) =>
+        sources.caches.toRead(resource).cache.lister as Lister<O>,
+    };
     this.#resource = resourceOf(sources.options.for);
   }
 

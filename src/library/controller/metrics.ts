@@ -33,6 +33,14 @@ export const readWaits: MetricDefinition<"controller" | "group" | "resource" | "
   stability: "ALPHA",
 };
 
+export const correctedReads: MetricDefinition<"controller" | "group" | "resource"> = {
+  name: "stalewatch_corrected_reads_total",
+  type: "counter",
+  help: "Total cached reads whose result was corrected with a write that the cache had not yet received.",
+  labels: cacheLabels,
+  stability: "ALPHA",
+};
+
 export const unattributedWrites: MetricDefinition<"controller" | "group" | "resource"> = {
   name: "stalewatch_unattributed_writes_total",
   type: "counter",
@@ -106,7 +114,7 @@ export const cacheObjects: MetricDefinition<WrittenCacheLabel> = {
 export const cacheUnverified: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_unverified",
   type: "gauge",
-  help: "1 while the cache differs from the API server in a way that a relist didn't fix, as behind a filter. Absent without audits.",
+  help: "1 while audits can't vouch for the cache, because a relist didn't fix a difference or versions have no order. Absent without audits.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -311,8 +319,8 @@ export const slowpathTotal: MetricDefinition<"name"> = {
  * The families that the sidecar's `readOnlyMeter` suppresses for its own controllers, which never write. Despite the
  * name, they also cover cache state, audits, cache size and recovered triggers.
  *
- * `readWaits` isn't listed, but the sidecar doesn't export it either, because it only gets a series once a read finds
- * one of the process's own writes missing from a cache.
+ * `readWaits` and `correctedReads` aren't listed, but the sidecar doesn't export them either, because they only get a
+ * series once a read finds one of the process's own writes missing from a cache.
  */
 export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
@@ -336,6 +344,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
   readWaits,
+  correctedReads,
   unattributedWrites,
   staleSyncLongestWait,
   cacheMissingWrite,

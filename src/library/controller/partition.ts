@@ -3,6 +3,7 @@ import type { HandlerRegistration, Informer } from "../cache/index.ts";
 import type { KubeObject, Resource, Scope } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
 import { ControllerCaches, isSharedSource, sourceOptions } from "./caches.ts";
+import { CachedReads } from "./consistency/cached-reads.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import { ConsistencyGate } from "./consistency/gate.ts";
 import { NO_CONTROLLER } from "./consistency/process-writes.ts";
@@ -84,17 +85,21 @@ export class Partition {
     this.runner = new ReconcileRunner(parts);
     this.#enqueue = enqueue;
     if (options.sweep && syncPeriodMs > 0) {
+      const seesPendingWrites = gate.enabled;
+      const reads = new CachedReads({ controller, seesPendingWrites, meter: env.meter });
       this.sweeper = new Sweeper({
         controller,
         sweep: (context) => options.sweep?.({ ...context, ...(namespace && { namespace }) }),
         periodMs: syncPeriodMs,
         access: {
-          cached: (other) => caches.lister(other),
+          cached: (other) => reads.lister(caches.toRead(other)),
           live: client,
           write: processWrites.recording(NO_CONTROLLER, client),
         },
         caughtUp: (signal) =>
-          new ReadWait({ controller, caches, isEnabled: shared.waitsBeforeReads, env }).caughtUp(signal),
+          new ReadWait({ controller, caches, isEnabled: shared.waitsBeforeReads, seesPendingWrites, env }).caughtUp(
+            signal,
+          ),
         env,
       });
     }

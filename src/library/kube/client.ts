@@ -223,9 +223,15 @@ export class KubeClient implements LiveReader, Writer {
       beforeSend: options.beforeSend,
     };
     const response = await this.#send(request);
-    if (isRecord(response) && response["kind"] === "Status") return undefined;
+    if (isRecord(response) && response["kind"] === "Status") {
+      const uid = isRecord(response["details"]) ? response["details"]["uid"] : undefined;
+      if (typeof uid === "string" && uid !== "") options.onRemoved?.({ uid });
+      return undefined;
+    }
     const object = liveObjectIn<T>(response, request.subject);
-    return isGone(object) ? undefined : object;
+    if (!isGone(object)) return object;
+    options.onRemoved?.(object.metadata);
+    return undefined;
   }
 
   async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {

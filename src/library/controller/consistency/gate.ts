@@ -10,18 +10,22 @@ import {
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
+import { missingWritesOf } from "./missing-writes.ts";
 import { countWaits, relistStale } from "./own-cache-state.ts";
 import {
   ConsistencyStore,
   type DeletionStage,
   type OwnerKey,
   PendingDeletes,
+  showsDeletion,
   UnconfirmedWrites,
 } from "./own-writes.ts";
 import type { ProcessWrites } from "./process-writes.ts";
 
 /** A bookmark arrives about once a minute. A cache that takes longer to catch up may have lost an event. */
 const RELIST_AFTER_MS = 90_000;
+/** The longest that a deletion waits for writes that its reads show anyway. A healthy cache takes milliseconds. */
+const DELETION_WAIT_MS = 5_000;
 
 export interface ConsistencyGateOptions {
   controller: string;
@@ -59,7 +63,10 @@ const NONE: readonly StaleCache[] = [];
  *
  * It remembers three things per key (see own-writes.ts): written versions, deletes, and writes that got no response.
  * They're forgotten once the caches reflect them, when the object is deleted, or when an etcd restore makes the
- * versions meaningless. The gate never gives up, but if a cache blocks a key for 90 s, it asks for a relist.
+ * versions meaningless. If a cache blocks a key for 90 s, the gate asks for a relist.
+ *
+ * It only gives up for an object that is being deleted, because a finalizer would hold up a user or a whole namespace.
+ * That's safe as long as reads show all of the key's writes (see cache/pending-writes.ts).
  */
 export class ConsistencyGate {
   readonly enabled: boolean;
@@ -70,6 +77,8 @@ export class ConsistencyGate {
   readonly #writes: ConsistencyStore;
   readonly #deletes: PendingDeletes = new PendingDeletes();
   readonly #unconfirmed: UnconfirmedWrites = new UnconfirmedWrites();
+  /** The keys that wait for something that reads don't show. A key stays until its caches have caught up. */
+  readonly #unshown: Set<string> = new Set();
   readonly #waits: CacheWaits;
   readonly #gated: Map<string, GatedCache> = new Map();
   readonly #skipCounts: Map<string, number> = new Map();
@@ -119,14 +128,17 @@ export class ConsistencyGate {
     return this.#unconfirmed.resolve(key, this.#writes, signal);
   }
 
-  /** Returns the caches that the key must wait for. `uid` is the UID of the cached object, if there is one. */
-  findStaleCaches(key: string, uid: string | undefined): readonly StaleCache[] {
+  /** Returns the caches that the key must wait for. `metadata` is that of its object, if there is one. */
+  findStaleCaches(key: string, metadata: DeepReadonly<ObjectMeta> | undefined): readonly StaleCache[] {
     if (!this.enabled) return NONE;
-    const writes = this.#writes.unready(key, uid);
+    const writes = this.#writes.unready(key, metadata?.uid);
     // A deleted object may be absent only because the cache hasn't seen its creation yet. So keep the deletes on record
     // until the caches have all writes.
     const deletes = this.#deletes.pending(key, { forget: writes.length === 0 });
-    if (deletes.length === 0 && writes.length === 0) return NONE;
+    if (deletes.length === 0 && writes.length === 0) {
+      this.#unshown.delete(key);
+      return NONE;
+    }
     const stale = new Map<string, StaleCache>();
     const add = (groupResource: string, cause: Pick<StaleCache, "missing" | "whenCaughtUp">): void => {
       const gated = this.#gated.get(groupResource);
@@ -143,7 +155,18 @@ export class ConsistencyGate {
       const whenCaughtUp = async (signal: AbortSignal): Promise<void> => cache?.whenAtVersion(version, signal);
       add(groupResource, { missing: { version }, whenCaughtUp });
     }
-    return [...stale.values()];
+    const mayGiveUp = metadata?.deletionTimestamp !== undefined && !this.#unshown.has(key);
+    return mayGiveUp && stale.keys().every((name) => this.#isTooLateForDeletion(key, name))
+      ? NONE
+      : [...stale.values()];
+  }
+
+  /** A deletion may take several reconciles, so a cache that is known to be late gets no time at all. */
+  #isTooLateForDeletion(key: string, groupResource: string): boolean {
+    const now = this.#env.clock.monotonic();
+    const cache = this.#gated.get(groupResource)?.cached.cache;
+    if (cache && missingWritesOf(cache)?.isLate()) return true;
+    return now - (this.#waits.since(key, groupResource) ?? now) >= DELETION_WAIT_MS;
   }
 
   /** Counts the skipped reconcile and starts to wait for its caches. */
@@ -170,6 +193,7 @@ export class ConsistencyGate {
     if (!this.enabled || !this.#caches.willContain(resource, written)) return;
     const { key, uid } = ownerKey(owner);
     this.#writes.wroteAt(key, uid, groupResourceOf(resource), written.resourceVersion);
+    if (!this.#caches.get(resource)?.cache.pendingWrites.shows(written)) this.#unshown.add(key);
     // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
     if (written.deletionTimestamp !== undefined && !written.finalizers?.length) {
       this.#awaitDeletion(owner, resource, written, written.uid, "finalized");
@@ -179,7 +203,12 @@ export class ConsistencyGate {
   /** Records a write that was sent and got no response. */
   lostResponse(owner: DeepReadonly<KubeObject>, resource: Resource): void {
     const cached = this.#caches.get(resource);
-    if (this.enabled && cached) this.#unconfirmed.add(ownerKey(owner), cached);
+    if (this.enabled && cached) this.#addUnconfirmed(ownerKey(owner), cached);
+  }
+
+  #addUnconfirmed(owner: OwnerKey, cached: CachedResource): void {
+    this.#unconfirmed.add(owner, cached);
+    this.#unshown.add(owner.key);
   }
 
   /** Records a delete. `uid` is undefined if the UID of the deleted object is unknown. */
@@ -207,8 +236,9 @@ export class ConsistencyGate {
     // The object is outside the cache's namespace, so no event will come, and the key would have to wait for a
     // bookmark.
     if (resource.namespaced && namespace && namespace !== ref.namespace) return;
-    if (uid) this.#deletes.add(ownerKey(owner), cached, ref, uid, stage);
-    else this.#unconfirmed.add(ownerKey(owner), cached);
+    if (!uid) return this.#addUnconfirmed(ownerKey(owner), cached);
+    this.#deletes.add(ownerKey(owner), cached, ref, uid, stage);
+    if (!showsDeletion(cached.overlay, keyOf(ref), uid, stage)) this.#unshown.add(keyOf(owner.metadata));
   }
 
   /** Forgets a deleted object. An empty `uid` matches any. */
@@ -216,7 +246,9 @@ export class ConsistencyGate {
     this.#writes.clear(key, uid);
     this.#deletes.clear(key, uid);
     this.#unconfirmed.clear(key, uid);
-    if (uid === "") this.#waits.cancel(key);
+    if (uid !== "") return;
+    this.#unshown.delete(key);
+    this.#waits.cancel(key);
   }
 
   stop(): void {
@@ -228,6 +260,7 @@ export class ConsistencyGate {
     this.#writes.clearAll();
     this.#deletes.clearAll();
     this.#unconfirmed.clearAll();
+    this.#unshown.clear();
   }
 }
 

@@ -10,7 +10,7 @@ import {
 } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 import { cacheLateWrite, cacheMissingWrite, type WrittenCacheLabel } from "../metrics.ts";
-import { type DeletionStage, hasReached } from "./own-writes.ts";
+import { type DeletionStage, showsDeletion } from "./own-writes.ts";
 import { LAG_BUDGET_MS, LAGGING_HOLDS_MS, HeldLag, type WriteEvidence } from "./stale-state.ts";
 
 export interface MissingWrite {
@@ -23,6 +23,8 @@ export interface MissingWrite {
   readonly controller: string;
   /** The key of the written object. */
   readonly key: string;
+  /** Reads show it already, because it's among the cache's pending writes. */
+  readonly isShown: boolean;
   readonly hasArrived: () => boolean;
 }
 
@@ -68,6 +70,8 @@ export class MissingWrites {
   readonly #held: HeldLag = new HeldLag(LAG_BUDGET_MS);
   /** Oldest first. */
   #missing: MissingWrite[] = [];
+  /** The last write that `#missing` omits and reads don't show. The earlier ones arrive before it. */
+  #omitted: MissingWrite | undefined;
   /** The newest version that we've written or listed. Only a write beyond it can show that the watch is delivering. */
   #highestWritten: string | undefined;
   #storeVersion = "";
@@ -109,30 +113,34 @@ export class MissingWrites {
     const isNewest = this.#highestWritten === undefined || compareVersions(version, this.#highestWritten) === 1;
     if (isNewest) this.#highestWritten = version;
     const isMissing = isSelected ? isBehind : hasOldObject;
-    if (isMissing()) return this.#add(controller, key, () => !isMissing());
+    if (isMissing())
+      return this.#add({
+        controller,
+        key,
+        isShown: this.#cache.pendingWrites.shows(written),
+        hasArrived: () => !isMissing(),
+      });
     if (!isNewest || this.#missing.length > 0) return;
     this.#held.progressed();
     this.#lateUntil = Number.NEGATIVE_INFINITY;
   }
 
   /** Records a delete, unless the cache already shows that stage. */
-  deleted(controller: string, ref: ObjectRef, uid: string, stage: DeletionStage): void {
+  deleted(controller: string, { overlay }: CachedResource, ref: ObjectRef, uid: string, stage: DeletionStage): void {
     const key = keyOf(ref);
     // Until the cache has received an object that we've just created, its absence proves nothing.
     const earlier = this.#missing.findLast((write) => write.key === key);
-    const hasArrived = (): boolean => {
-      const metadata = this.#cache.lister.get(key)?.metadata;
-      return (metadata?.uid !== uid || hasReached(metadata, stage)) && (earlier?.hasArrived() ?? true);
-    };
-    if (!hasArrived()) this.#add(controller, key, hasArrived);
+    const hasArrived = (): boolean =>
+      showsDeletion(this.#cache.lister, key, uid, stage) && (earlier?.hasArrived() ?? true);
+    if (!hasArrived()) this.#add({ controller, key, isShown: showsDeletion(overlay, key, uid, stage), hasArrived });
   }
 
   some(isWanted: (write: MissingWrite) => boolean): boolean {
-    return this.#missing.some(isWanted);
+    return this.#missing.some(isWanted) || (this.#omitted !== undefined && isWanted(this.#omitted));
   }
 
   filter(isWanted: (write: MissingWrite) => boolean): MissingWrite[] {
-    return this.#missing.filter(isWanted);
+    return (this.#omitted ? [...this.#missing, this.#omitted] : this.#missing).filter(isWanted);
   }
 
   /** Whether writes take too long to reach the cache for a read to wait for them. */
@@ -148,16 +156,13 @@ export class MissingWrites {
     return { missingMs, lateMs: this.#held.lateMs(now), unchangedMs: now - this.#changedAt };
   }
 
-  #add(controller: string, key: string, hasArrived: () => boolean): void {
+  #add(write: Omit<MissingWrite, "at">): void {
     const at = this.#env.clock.monotonic();
-    const last = this.#missing.at(-1);
-    if (
-      last &&
-      this.isLate() &&
-      (at - last.at < MIN_DISTANCE_MS || at - (this.#missing[0]?.at ?? at) >= MAX_RECORDED_MS)
-    )
-      return;
-    this.#missing.push({ at, controller, key, hasArrived });
+    const [first, last] = [this.#missing[0], this.#missing.at(-1)];
+    const isOmitted =
+      first && last && this.isLate() && (at - last.at < MIN_DISTANCE_MS || at - first.at >= MAX_RECORDED_MS);
+    if (!isOmitted) this.#missing.push({ ...write, at });
+    else if (!write.isShown) this.#omitted = { ...write, at };
   }
 
   /** Ends when the cache stops. */
@@ -181,6 +186,7 @@ export class MissingWrites {
 
   #forget(): void {
     this.#missing = [];
+    this.#omitted = undefined;
     this.#highestWritten = undefined;
     this.#held.progressed();
   }
@@ -195,6 +201,7 @@ export class MissingWrites {
     this.#storeVersion = storeVersion;
     const isListed = this.#cache.lists !== this.#lists;
     if (isListed) this.#listed();
+    if (this.#omitted?.hasArrived()) this.#omitted = undefined;
     for (let write = this.#missing[0]; write?.hasArrived(); write = this.#missing[0]) {
       this.#missing.shift();
       this.#lateUntil = now - write.at > READ_WAIT_LIMIT_MS ? now + LAGGING_HOLDS_MS : Number.NEGATIVE_INFINITY;

@@ -199,6 +199,7 @@ export class OwnCacheState {
     const { failure, missingMs, deadWatches, unsyncedMs } = evidence;
     const signs = [this.#report(evidence), failure, missingMs, deadWatches, unsyncedMs];
     this.#evaluateLater(signs.some(Boolean) ? EVALUATE_EVERY_MS : LAG_BUDGET_MS);
+    if (this.#cache.pendingWrites.review(evidence.verifiedAt)) this.#source.auditSoon?.();
     // A relist can't help while requests fail. The watch loses nothing, and resumes once the cause is fixed.
     const canHelp = this.#source.relist !== undefined && !evidence.failure;
     if (canHelp && (evidence.isRewound || evidence.hasLostEvents || staysMissing(evidence))) this.relist();

@@ -1,6 +1,13 @@
 import { StalewatchError } from "../../base/index.ts";
-import type { VersionedStore } from "../../cache/index.ts";
-import { compareVersions, type DeepReadonly, keyOf, type ObjectMeta, type ObjectRef } from "../../kube/index.ts";
+import type { Lister, VersionedStore } from "../../cache/index.ts";
+import {
+  compareVersions,
+  type DeepReadonly,
+  keyOf,
+  type KubeObject,
+  type ObjectMeta,
+  type ObjectRef,
+} from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 
 /** A cache that does not contain the latest write for an owner. */
@@ -141,9 +148,15 @@ export interface PendingDelete {
 /** What is known about a deleted object. `terminating`: it has a deletionTimestamp. `finalized`: it also has no finalizers. */
 export type DeletionStage = "terminating" | "finalized" | "gone";
 
-export function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<ObjectMeta>, stage: DeletionStage): boolean {
+function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<ObjectMeta>, stage: DeletionStage): boolean {
   if (deletionTimestamp === undefined || stage === "gone") return false;
   return stage === "terminating" || !finalizers?.length;
+}
+
+/** Whether a lister no longer has the object with this UID, or shows it at that stage. */
+export function showsDeletion(lister: Lister<KubeObject>, key: string, uid: string, stage: DeletionStage): boolean {
+  const metadata = lister.get(key)?.metadata;
+  return metadata?.uid !== uid || hasReached(metadata, stage);
 }
 
 const NONE: readonly PendingDelete[] = [];
@@ -161,10 +174,7 @@ export class PendingDeletes {
     const deletes = known?.uid === owner.uid ? known : { uid: owner.uid, byUid: new Map<string, PendingDelete>() };
     this.#owners.set(owner.key, deletes);
     const key = keyOf(ref);
-    const isObserved = (): boolean => {
-      const metadata = cached.cache.lister.get(key)?.metadata;
-      return metadata?.uid !== uid || hasReached(metadata, stage);
-    };
+    const isObserved = (): boolean => showsDeletion(cached.cache.lister, key, uid, stage);
     deletes.byUid.set(uid, { cached, uid, isObserved });
   }
 

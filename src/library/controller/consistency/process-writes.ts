@@ -1,8 +1,6 @@
 import { type Env, getOrCreate, StalewatchError } from "../../base/index.ts";
-import type { Lister } from "../../cache/index.ts";
 import {
   type DeepReadonly,
-  keyOf,
   type KubeObject,
   type ObjectMeta,
   type ObjectRef,
@@ -11,7 +9,7 @@ import {
   resourceName,
   type Writer,
 } from "../../kube/index.ts";
-import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
+import { type CachedResource, type ControllerCaches, covers, groupResourceOf, latestMetadata } from "../caches.ts";
 import { MissingWrites } from "./missing-writes.ts";
 import type { DeletionStage } from "./own-writes.ts";
 
@@ -22,8 +20,8 @@ export const NO_CONTROLLER = "";
  * Tells each of a Manager's caches about the writes that it should receive.
  *
  * Suppose that one controller creates a Job, and only another controller caches Jobs. Recording the write against that
- * cache lets the second controller's reads wait for it. This class only routes writes. Each cache's `MissingWrites`
- * remembers them.
+ * cache shows how late it is, and lets the second controller wait for a write that its reads can't show. This class only
+ * routes writes. Each cache's `MissingWrites` remembers them.
  */
 export class ProcessWrites {
   readonly #env: Env;
@@ -39,6 +37,10 @@ export class ProcessWrites {
     return [...this.#caches.values()].flat();
   }
 
+  cachesOf(resource: Resource): readonly CachedResource[] {
+    return this.#caches.get(groupResourceOf(resource)) ?? [];
+  }
+
   addCaches(caches: ControllerCaches): void {
     for (const cached of caches) {
       const known = getOrCreate(this.#caches, cached.groupResource, () => []);
@@ -49,18 +51,18 @@ export class ProcessWrites {
   }
 
   /** Throws `NOT_CACHED` unless the Manager has exactly one cache for the type. */
-  lister<T extends KubeObject>(resource: Resource<T>): Lister<T> {
+  toRead(resource: Resource): CachedResource {
     requireArguments("cached", resource);
-    const [only, other] = this.#caches.get(groupResourceOf(resource)) ?? [];
+    const [only, other] = this.cachesOf(resource);
     const owner = only && !other ? this.#owners.get(only) : undefined;
-    if (owner) return owner.lister(resource);
+    if (owner) return owner.toRead(resource);
     const problem = `the Manager has ${only ? "several caches" : "no cache"} for ${resourceName(resource)}`;
     const remedy = only ? "use the same scope in all controllers" : "add it to a controller's for, owns or watches";
     throw new StalewatchError("NOT_CACHED", problem, remedy);
   }
 
   wrote(controller: string, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
-    for (const cached of this.#caches.get(groupResourceOf(resource)) ?? [])
+    for (const cached of this.cachesOf(resource))
       if (covers(cached, written))
         MissingWrites.of(cached.cache, this.#env).wrote(controller, cached, resource, written);
     // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
@@ -73,16 +75,15 @@ export class ProcessWrites {
    * new object with the same name.
    */
   cachedUid(resource: Resource, ref: ObjectRef): string | undefined {
-    const caches = this.#caches.get(groupResourceOf(resource)) ?? [];
-    return caches
+    return this.cachesOf(resource)
       .values()
-      .map(({ cache }) => cache.lister.get(keyOf(ref))?.metadata.uid)
+      .map((cached) => latestMetadata(cached, ref)?.uid)
       .find(Boolean);
   }
 
   deleted(controller: string, resource: Resource, ref: ObjectRef, uid: string, stage: DeletionStage): void {
-    for (const cached of this.#caches.get(groupResourceOf(resource)) ?? [])
-      if (covers(cached, ref)) MissingWrites.of(cached.cache, this.#env).deleted(controller, ref, uid, stage);
+    for (const cached of this.cachesOf(resource))
+      if (covers(cached, ref)) MissingWrites.of(cached.cache, this.#env).deleted(controller, cached, ref, uid, stage);
   }
 
   /** Returns a writer for code outside a reconcile, whose writes are recorded too. */
@@ -117,8 +118,4 @@ export class ProcessWrites {
       },
     };
   }
-}
-
-function covers({ resource, scope }: CachedResource, ref: { readonly namespace?: string | undefined }): boolean {
-  return !resource.namespaced || !scope.namespace || scope.namespace === ref.namespace;
 }

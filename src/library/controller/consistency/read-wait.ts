@@ -9,6 +9,8 @@ export interface ReadWaitOptions {
   readonly caches: Iterable<CachedResource>;
   /** False if the user has turned these waits off. */
   readonly isEnabled: boolean;
+  /** Whether the reads that follow show pending writes. */
+  readonly seesPendingWrites: boolean;
   readonly env: Env;
 }
 
@@ -22,11 +24,11 @@ export interface EndedWait {
 type WriteFilter = (write: MissingWrite, cached: CachedResource) => boolean;
 
 /**
- * The waits of one reconcile, or of one call outside a reconcile, for writes that anyone in this process has completed.
+ * The waits of one reconcile, or of one call outside a reconcile, for the writes of this process that reads can't show.
  *
- * Suppose that one controller updates a Stage and then marks its Promotion as done, which wakes a second controller. The gate doesn't
- * hold that one back, because it has written nothing itself, yet its cache may still have the old Stage. Unlike the gate, this wait
- * occupies a worker, so all waits of one instance share a limit, and there is none for a cache that is known to be late.
+ * Suppose that one controller scales a Deployment and then marks its Promotion as done, which wakes a second controller. The response
+ * was only a Scale, so the second one would still read the old Deployment. Unlike the gate, this wait occupies a worker, so all waits of
+ * one instance share a limit, and there is none for a cache that is known to be late.
  */
 export class ReadWait {
   readonly #options: ReadWaitOptions;
@@ -40,7 +42,8 @@ export class ReadWait {
   isNeeded(isAwaited: WriteFilter): boolean {
     if (!this.#options.isEnabled) return false;
     for (const cached of this.#options.caches)
-      if (missingWritesOf(cached.cache)?.some((write) => isAwaited(write, cached))) return true;
+      if (missingWritesOf(cached.cache)?.some((write) => this.#isUnseen(write) && isAwaited(write, cached)))
+        return true;
     return false;
   }
 
@@ -54,7 +57,7 @@ export class ReadWait {
     const from = env.clock.monotonic();
     const results = Array.from(caches, async (cached) => {
       const missing = missingWritesOf(cached.cache);
-      const writes = missing?.filter((write) => isAwaited(write, cached)) ?? [];
+      const writes = missing?.filter((write) => this.#isUnseen(write) && isAwaited(write, cached)) ?? [];
       if (writes.length === 0 || !isEnabled) return writes.length === 0;
       const result = missing?.isLate() ? "cache_late" : await this.#await(cached, writes, signal);
       this.#count(cached.resource, result);
@@ -64,6 +67,10 @@ export class ReadWait {
     const haveCaughtUp = await Promise.all(results);
     this.#remainingMs -= env.clock.monotonic() - from;
     return haveCaughtUp.every(Boolean);
+  }
+
+  #isUnseen({ isShown }: MissingWrite): boolean {
+    return !(isShown && this.#options.seesPendingWrites);
   }
 
   async #await({ cache }: CachedResource, writes: MissingWrite[], signal: AbortSignal): Promise<ReadWaitResult> {

@@ -45,7 +45,7 @@ export function draftToApply(reconciled: Reconciled, resource: Resource, draft: 
   }
   // A controller uses one field manager for all of its objects, so the API server sees no conflict if two of them apply
   // the same child. They would take it from each other forever.
-  const metadata = caches.metadataOf(resource, ref);
+  const metadata = caches.get(resource)?.overlay.get(keyOf(ref))?.metadata;
   const other = metadata && controllerOf({ metadata });
   if (owner === false || !other || other.uid === uid) return draftToCreate(reconciled, resource, draft, owner);
   throw new StalewatchError(

@@ -130,11 +130,11 @@ export class ReconcileSpan {
     tracer.startSpan(`wait for ${resource.resource}`, options).end(to + toWallTime);
   }
 
-  end(completion: ReconcileCompletion): void {
+  end(completion: ReconcileCompletion, correctedReads: number): void {
     const { span } = this;
     const links = this.#links;
     if (!links) return span.end();
-    span.set(completionAttributes(completion));
+    span.set({ ...completionAttributes(completion), "stalewatch.corrected_reads": correctedReads || undefined });
     if ("error" in completion) span.fail(spanError(completion.error, completion.quoted));
     const finish = (endTime?: number): void => {
       for (const link of links.next()) span.link(link);

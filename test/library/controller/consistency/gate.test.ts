@@ -212,6 +212,80 @@ describe("after a write that removes an object which was already terminating, a 
   });
 });
 
+describe("an object that is deleted while a cache lacks its writes", () => {
+  const FINALIZER = "example.com/hold";
+
+  /** Returns how many seconds the deletion took, and how many Jobs were left behind. */
+  async function deleteWithChild(deleteAfterMs: number, losesResponse = false): Promise<[number, number]> {
+    await using rig = await Rig.make();
+    const controller = new Controller<Run>("runner", {
+      for: runs,
+      owns: [jobs],
+      async reconcile({ object, cached, write }) {
+        const [job] = cached(jobs).byLabel("run", "export");
+        if (!object.metadata.deletionTimestamp) {
+          const draft = { ...jobFor(object), metadata: { generateName: "export-", labels: { run: "export" } } };
+          if (!job) await write.create(jobs, draft, { owner: false });
+        } else {
+          if (job) await write.delete(jobs, job.metadata, { propagationPolicy: "Background" });
+          await removeFinalizer(write, runs, object, FINALIZER);
+        }
+      },
+    });
+    await rig.run(controller);
+    rig.cluster.faults.delay(jobs, 3_600_000);
+    if (losesResponse) rig.cluster.faults.loseAnswers({ match: { verb: "create" }, times: 1 });
+    rig.createRun("export", { finalizers: [FINALIZER] });
+    await rig.settle(deleteAfterMs);
+    rig.cluster.objects.delete(runs, "shop/export");
+    await rig.settle();
+    let seconds = 0;
+    for (; seconds < 200 && rig.cluster.objects.get(runs, "shop/export"); seconds += 1) await rig.settle(1_000);
+    return [seconds, rig.jobs().length];
+  }
+
+  test("waits for five seconds, and then cleans up what only its pending writes show", async () => {
+    expect(await deleteWithChild(100)).toEqual([5, 0]);
+  });
+
+  test("doesn't wait for a cache that is known to be late", async () => {
+    expect(await deleteWithChild(3_000)).toEqual([0, 0]);
+  });
+
+  test("waits for the relist if the outcome of a write is unknown", async () => {
+    const [seconds, left] = await deleteWithChild(3_000, true);
+    expect([seconds > 80, seconds < 120, left]).toEqual([true, true, 0]);
+  });
+});
+
+test("a controller creates no duplicate after the event for its Job was lost", async () => {
+  await using rig = await Rig.make();
+  await rig.run(runner());
+  rig.cluster.faults.dropNext(jobs, 1);
+  rig.createRun("export");
+  await rig.settle(900_000);
+  expect(rig.jobs()).toHaveLength(1);
+});
+
+test("onDeleted runs once for an object that the process has deleted, when its event arrives", async () => {
+  await using rig = await Rig.make();
+  const calls: string[] = [];
+  const controller = new Controller<Run>("runner", {
+    for: runs,
+    reconcile: () => void calls.push("reconcile"),
+    onDeleted: () => void calls.push("onDeleted"),
+  });
+  const { metadata } = rig.createRun("export");
+  await rig.run(controller);
+  rig.cluster.faults.delay(runs, 1_000);
+  await rig.manager.access.write.delete(runs, metadata);
+  controller.enqueue(metadata);
+  await rig.settle(500);
+  expect(calls).toEqual(["reconcile"]);
+  await rig.settle(1_000);
+  expect(calls).toEqual(["reconcile", "onDeleted"]);
+});
+
 test("a controller does not wait for the end of a namespace that it has deleted and released", async () => {
   await using rig = await Rig.make();
   const finalizers = ["example.com/hold"];

@@ -16,7 +16,7 @@ type Write = (write: ReconcileContext["write"]) => Promise<unknown>;
 async function afterSibling(change: Write, lateMs: number, options: RigOptions = {}) {
   await using rig = await Rig.make(options);
   const seen: string[][] = [];
-  rig.cluster.objects.create(configMaps, mapNamed("old"));
+  rig.cluster.objects.create(configMaps, mapNamed("old", { old: "yes" }));
   const writer = new Controller("writer", {
     for: runs,
     async reconcile({ object, write }) {
@@ -51,6 +51,12 @@ const create: Write = (write) => write.create(configMaps, mapNamed("new"), { own
 
 const hidden: Write = (write) => write.create(configMaps, mapNamed("new", { hidden: "yes" }), { owner: false });
 
+/** The response doesn't say whether the objects are gone, so reads have to wait for the cache. */
+const deleteAll = (write: ReconcileContext["write"], labelSelector: string) =>
+  write.deleteCollection(configMaps, { namespace: "shop", labelSelector });
+
+const purge: Write = (write) => deleteAll(write, "old");
+
 describe("a reconcile that another controller has triggered", () => {
   it.each<[string, Write, string[]]>([
     ["create", create, ["new", "old"]],
@@ -63,13 +69,18 @@ describe("a reconcile that another controller has triggered", () => {
       },
       ["old"],
     ],
-  ])("sees its %s, without a skip", async (_, change, seen) => {
-    const result = await afterSibling(change, 300, { traced: true });
-    expect(result).toEqual({ seen, caughtUp: 1, gaveUp: 0, spans: 1, skips: 0 });
+  ])("sees its %s, without a wait or a skip", async (_, change, seen) => {
+    const result = await afterSibling(change, 30_000, { traced: true });
+    expect(result).toEqual({ seen, caughtUp: 0, gaveUp: 0, spans: 0, skips: 0 });
+  });
+
+  it("waits for a write that reads can't show", async () => {
+    const result = await afterSibling(purge, 300, { traced: true });
+    expect(result).toEqual({ seen: [], caughtUp: 1, gaveUp: 0, spans: 1, skips: 0 });
   });
 
   it("doesn't wait with readWait: false", async () => {
-    expect(await afterSibling(create, 300, { readWait: false })).toMatchObject({ seen: ["old"], caughtUp: 0 });
+    expect(await afterSibling(purge, 300, { readWait: false })).toMatchObject({ seen: ["old"], caughtUp: 0 });
   });
 
   it("doesn't wait for an object outside its cache", async () => {
@@ -77,20 +88,20 @@ describe("a reconcile that another controller has triggered", () => {
   });
 
   it("gives up after two seconds", async () => {
-    expect(await afterSibling(create, 30_000)).toMatchObject({ seen: ["old"], gaveUp: 1 });
+    expect(await afterSibling(purge, 30_000)).toMatchObject({ seen: ["old"], gaveUp: 1 });
   });
 });
 
-/** A background task changes a Run, whose watch is a second late. The Run's wait requeue fires before that change arrives. */
+/** A background task deletes a collection with one Run, whose watch is a second late. The Run's wait requeue fires before that change arrives. */
 async function startWait(rig: Rig): Promise<{ signals: AbortSignal[] }> {
   const signals: AbortSignal[] = [];
-  const run = rig.createRun("export");
+  rig.createRun("export", { finalizers: ["example.com/hold"] });
   const controller = new Controller("runner", {
     for: runs,
     intervals: [Poll],
     async reconcile({ object, write, requeue, signal }) {
       signals.push(signal);
-      if (!object.metadata.labels) return requeue.after(Poll);
+      if (!object.metadata.deletionTimestamp) return requeue.after(Poll);
       await write.patchStatus(object, { phase: "done" });
       return undefined;
     },
@@ -98,8 +109,7 @@ async function startWait(rig: Rig): Promise<{ signals: AbortSignal[] }> {
   await rig.run(controller);
   rig.cluster.faults.delay(runs, 1_000);
   await rig.settle(9_900);
-  const body = { metadata: { labels: { done: "yes" } } };
-  const written = rig.manager.access.write.patch(runs, run.metadata, { type: "merge", body });
+  const written = rig.manager.access.write.deleteCollection(runs, { namespace: "shop", all: true });
   await rig.settle();
   await written;
   await rig.settle(200);
@@ -140,16 +150,22 @@ async function timeOf(count: number, lateMs: number, work: (context: ReconcileCo
   return { ms: endedAt - startedAt, late: waits(rig, "cache_late") };
 }
 
-const createOwn = ({ object, write }: ReconcileContext<Run>, suffix = "") =>
-  write.create(configMaps, mapNamed(object.metadata.name + suffix), { owner: false });
+const createOwn = ({ object, write }: ReconcileContext<Run>) =>
+  write.create(configMaps, mapNamed(object.metadata.name), { owner: false });
+
+async function createAndPurge({ write }: ReconcileContext<Run>): Promise<void> {
+  await write.create(configMaps, { metadata: { generateName: "a-", labels: { old: "yes" } } }, { owner: false });
+  await purge(write);
+}
 
 describe("caughtUp", () => {
-  it("shows a reconcile its own write, and those for other objects", async () => {
+  it("doesn't wait for a reconcile's own create, or for those of other objects", async () => {
     const counts: [boolean, number][] = [];
-    await timeOf(3, 300, async (context) => {
+    const { ms } = await timeOf(3, 300, async (context) => {
       await createOwn(context);
       counts.push([await context.caughtUp(), context.cached(configMaps).list().length]);
     });
+    expect(ms).toBe(0);
     expect(counts).toEqual([
       [true, 1],
       [true, 2],
@@ -160,8 +176,8 @@ describe("caughtUp", () => {
   it("waits for at most two seconds per reconcile", async () => {
     const results: boolean[] = [];
     const { ms } = await timeOf(1, 1_500, async (context) => {
-      for (const suffix of "abc") {
-        await createOwn(context, suffix);
+      for (let round = 0; round < 3; round += 1) {
+        await createAndPurge(context);
         results.push(await context.caughtUp());
       }
     });
@@ -169,7 +185,7 @@ describe("caughtUp", () => {
   });
 
   it("doesn't wait while the cache is known to be late", async () => {
-    const result = await timeOf(50, 30_000, (context) => createOwn(context).then(context.caughtUp));
+    const result = await timeOf(50, 30_000, (context) => createAndPurge(context).then(context.caughtUp));
     expect(result).toEqual({ ms: 2_000, late: 49 });
   });
 
@@ -177,14 +193,48 @@ describe("caughtUp", () => {
     expect(await timeOf(50, lateMs, createOwn)).toEqual({ ms: 0, late: 0 });
   });
 
+  it("waits for every write if the feature gate is off, because reads then show none", async () => {
+    await using rig = await Rig.make({ featureGates: "StaleControllerConsistencyRun=false" });
+    const counts: number[] = [];
+    const reconcile = async (context: ReconcileContext<Run>) => {
+      await createOwn(context);
+      counts.push(context.cached(configMaps).list().length);
+      await context.caughtUp();
+      counts.push(context.cached(configMaps).list().length);
+    };
+    await rig.run(new Controller("runner", { for: runs, owns: [configMaps], reconcile }));
+    rig.cluster.faults.delay(configMaps, 300);
+    rig.createRun("export");
+    await rig.settle(1_000);
+    expect(counts).toEqual([0, 1]);
+  });
+});
+
+describe("cached", () => {
+  it("shows in the trace how many reads were corrected", async () => {
+    await using rig = await Rig.make({ traced: true });
+    const reconcile = async (context: ReconcileContext<Run>) => {
+      context.cached(configMaps).list();
+      await createOwn(context);
+      context.cached(configMaps).list();
+    };
+    await rig.run(new Controller("runner", { for: runs, owns: [configMaps], reconcile }));
+    rig.cluster.faults.delay(configMaps, 300);
+    rig.createRun("first");
+    rig.createRun("second");
+    await rig.settle(1_000);
+    const spans = rig.tracer.spans.filter(({ name }) => name === "runner reconcile");
+    expect(spans.map(({ attributes }) => attributes["stalewatch.corrected_reads"])).toEqual([1, 2]);
+    expect(rig.meter.total("stalewatch_corrected_reads_total", { controller: "runner" })).toBe(3);
+  });
+
   it("lets code outside a reconcile repeat a get-or-create", async () => {
     await using rig = await Rig.make();
     rig.createRun("export");
     await rig.run(new Controller("idle", { for: configMaps, reconcile() {} }));
     rig.cluster.faults.delay(configMaps, 300);
-    const { cached, caughtUp, write } = rig.manager.access;
+    const { cached, write } = rig.manager.access;
     const getOrCreate = async () => {
-      await caughtUp();
       if (cached(configMaps).get("shop/settings")) return "found";
       await write.create(configMaps, mapNamed("settings"));
       return "created";
