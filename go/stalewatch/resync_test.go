@@ -56,7 +56,7 @@ func TestAResyncHasTheObjectsThatWereReconciledAndStillExist(t *testing.T) {
 	o.reconcileEach("a", "b", "c", "a")
 	o.expectMetric(3, objectsMetric)
 	o.eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*hour })
-	// Older versions of tune would take the controller for one of the TypeScript library.
+	// That name is for a measured count, which only the TypeScript library has.
 	o.expectMetric(-1, "stalewatch_sync_period_objects")
 
 	o.remove(configMap("a"))

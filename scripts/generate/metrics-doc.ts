@@ -1,7 +1,6 @@
 import type { MetricDefinition } from "../../src/library/base/index.ts";
 import { findingLabelsWith } from "../../src/jobs/index.ts";
 import { catalog } from "../../src/sidecar/index.ts";
-import { withBlock } from "./blocks.ts";
 import { GO_ONLY } from "./go-metrics.ts";
 
 const INTRODUCTION = `# Metrics

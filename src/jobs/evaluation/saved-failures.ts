@@ -30,7 +30,7 @@ export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFa
   });
 }
 
-/** Decodes the failed Jobs of the state file, and throws if they are invalid. Masks them again, because earlier releases did not. */
+/** Decodes the failed Jobs of the state file, and throws if they are invalid. Masks them again, because an older file may have unmasked text. */
 export function failuresIn(saved: unknown): readonly KeptFailure[] {
   const objects = new JsonObjects();
   return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {

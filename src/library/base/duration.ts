@@ -1,3 +1,5 @@
+// Parses and formats durations. parse-duration can't be trusted with a threshold: it reads `1,5h` as 15 hours, and
+// accepts `abc5m`.
 import { StalewatchError } from "./errors.ts";
 
 const SPELLINGS: readonly (readonly [ms: number, spellings: string])[] = [

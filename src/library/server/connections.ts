@@ -24,8 +24,8 @@ interface Connection {
  * reader. A response must be read within a minute. Each connection may have one request in progress and one waiting. We
  * disconnect clients that pipeline more, because Node parses and keeps thousands of requests if they arrive together.
  *
- * Node's own limits don't do this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts
- * completed requests, and `timeout` restarts whenever the client reads.
+ * Node's own limits don't do this: `maxConnections` refuses the new connection, so idle ones lock Prometheus out,
+ * `maxRequestsPerSocket` also counts completed requests, and `timeout` restarts whenever the client reads.
  */
 export class Connections {
   /** Ordered from least to most recently active. An entry ends when its socket closes. */

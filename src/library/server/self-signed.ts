@@ -1,3 +1,5 @@
+// Creates the self-signed certificate of a listener. `node:crypto` can generate keys and parse certificates, but can't
+// write one.
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 
 /** In PEM format. */

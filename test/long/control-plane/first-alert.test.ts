@@ -88,7 +88,7 @@ describeReal(
       after = await monitor(await startSidecar());
       for (const { prometheus, notifications } of [before, after]) {
         const owners = async (): Promise<number> =>
-          (await prometheus.query("owner:stalewatch_finding_since:min")).length;
+          (await prometheus.query("group by (owner_name) (stalewatch_finding_alert_since_timestamp_seconds)")).length;
         await eventually(
           "a notification, and four owners",
           async () => notifications.length > 0 && (await owners()) === 4,

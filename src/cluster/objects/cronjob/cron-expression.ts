@@ -1,3 +1,5 @@
+// Parses a schedule as the CronJob controller does. croner and cron-parser each give other times than Kubernetes for
+// about one in twenty of the schedules that we test, and reject others that it accepts, such as `@every 1h`.
 import { parseGoDuration } from "../../../library/base/index.ts";
 
 /** A schedule without its time zone. */

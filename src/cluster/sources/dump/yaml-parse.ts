@@ -1,3 +1,5 @@
+// Parses the YAML of dumps with js-yaml, because the `yaml` package takes about six times as much CPU time. That package
+// stays for what js-yaml drops: the positions in a settings file, and the comments in the rules and in a kubeconfig.
 import {
   boolYaml11Tag,
   CORE_SCHEMA,

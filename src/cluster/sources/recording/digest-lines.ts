@@ -5,7 +5,6 @@
 // the list is still replayed.
 import { isRecord, type Json, messageOf } from "../../../library/base/index.ts";
 import {
-  allProfiles,
   type Digest,
   type Profile,
   profiledType,
@@ -169,14 +168,10 @@ export const RECORDED_ORIGINS: Readonly<Record<TypeOrigin, string>> = {
   discovered: "found",
 };
 
-/** Returns the origin of a recorded type. Earlier releases did not write it, so it is then derived from the profile. */
+/** An origin that only a later release knows gets a fallback. */
 function resolveTypeOrigin(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
   const written = (Object.keys(RECORDED_ORIGINS) as TypeOrigin[]).find((known) => RECORDED_ORIGINS[known] === origin);
-  if (written || !profile) return written ?? "named";
-  const isBuiltIn = allProfiles().some(
-    ({ group, resource }) => group === profile.group && resource === profile.resource,
-  );
-  return isBuiltIn ? "built-in" : "user";
+  return written ?? (profile ? "user" : "named");
 }
 
 function typeIn(json: unknown): ProfiledType {

@@ -18,10 +18,11 @@ import type { Recording } from "../dump/format.ts";
 import type { UnreadParts } from "../unread.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
 import { isEarlyEnd, type RawLine, linesOf } from "./lines.ts";
+import { migrateLine } from "./migrations.ts";
 
 /**
- * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has
- * `unreadable` for `undecodable`. A recording without `formatVersion` has version 1 or 2.
+ * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. A recording
+ * without `formatVersion` has version 1 or 2.
  */
 const FORMAT_VERSION = 2;
 
@@ -268,8 +269,9 @@ function describeOpenEnd(name: string, lastAt: number): string {
 
 /** Returns undefined for an empty or skipped line. A list loses only its items that are beyond a limit, which count as undecodable. */
 function parseLineJson({ text, excess }: RawLine, where: string, skip: (message: string) => void): Json | undefined {
-  const json = text.trim() === "" ? undefined : (JSON.parse(text) as unknown);
-  if (json !== undefined && !isRecord(json)) throw new Error("it is not a JSON object");
+  const stored = text.trim() === "" ? undefined : (JSON.parse(text) as unknown);
+  if (stored !== undefined && !isRecord(stored)) throw new Error("it is not a JSON object");
+  const json = stored && migrateLine(stored);
   if (excess === undefined) return json;
   if (json?.["type"] !== "LISTED" && json?.["type"] !== "DIGESTS") {
     skip(`${where} is skipped: it has ${excess}`);
@@ -307,7 +309,7 @@ function parseLine(json: Json, at: number, line: number): RecordedLine | undefin
     case "MODIFIED":
     case "DELETED":
     case "BOOKMARK": {
-      const isUndecodable = json[undecodableKeyOf(json)] !== undefined;
+      const isUndecodable = json["undecodable"] !== undefined;
       return { ...position, type, object: requireObject(json), isUndecodable };
     }
     case "WATCH_ENDED": {
@@ -343,15 +345,8 @@ function requireObject({ object }: Json): Json {
   return object;
 }
 
-/** Version 1 has another name for the field. */
-function undecodableKeyOf(json: Json): string {
-  return "undecodable" in json ? "undecodable" : "unreadable";
-}
-
-function undecodableIn(json: Json): readonly (Json | undefined)[] {
-  const key = undecodableKeyOf(json);
-  const { [key]: undecodable = [] } = json;
-  if (!Array.isArray(undecodable)) throw new Error(`"${key}" is not a list`);
+function undecodableIn({ undecodable = [] }: Json): readonly (Json | undefined)[] {
+  if (!Array.isArray(undecodable)) throw new Error('"undecodable" is not a list');
   return undecodable.map((each: unknown) => (isRecord(each) && isRecord(each["object"]) ? each["object"] : undefined));
 }
 

@@ -58,7 +58,8 @@ const NAME_BYTES: readonly boolean[] = Array.from({ length: 256 }, (_, byte) =>
 /**
  * Parses the Prometheus text format (https://prometheus.io/docs/instrumenting/exposition_formats/) and OpenMetrics in chunks.
  *
- * Keeps only wanted samples and the current line in memory, unlike the parsers on npm, which need the whole text. Ignores and counts
+ * Keeps only wanted samples and the current line in memory, unlike the parsers on npm, which need the whole text.
+ * parse-prometheus-text-format also merges the series of a histogram, and drops their labels. Ignores and counts
  * malformed lines. Does not check that samples match their type.
  */
 export class ExpositionParser {

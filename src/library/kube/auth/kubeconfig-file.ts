@@ -1,3 +1,6 @@
+// Reads a kubeconfig file as kubectl does. client-node's `KubeConfig` can't replace this folder: it rejects a name that
+// two files in KUBECONFIG share, reads `token-file` instead of `tokenFile`, and starts a credential plugin for each
+// concurrent request, without the cluster's details or a time limit. Importing it also takes 84 MiB.
 import { CORE_SCHEMA, loadAll, mergeTag, type Schema, YAMLException } from "js-yaml";
 import { dirname, resolve } from "node:path";
 import {

@@ -1,3 +1,5 @@
+// Reads the kept fields of an object from protobuf, and skips the rest. A protobuf library decodes whole messages, and
+// with JSON alone, the sidecar needs 1.5 times the CPU time and 50 MiB more.
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
 import { TimeFormatter } from "./strings.ts";

@@ -5,6 +5,7 @@ import type { Digest, ProfiledType } from "../../../../src/cluster/profiles/inde
 import { ClusterMonitor } from "../../../../src/sidecar/index.ts";
 import { type DigestObserver, ListedSource, WatchedSource } from "../../../../src/cluster/sources/index.ts";
 import { parseDigestLine } from "../../../../src/cluster/sources/recording/digest-lines.ts";
+import { migrateLine } from "../../../../src/cluster/sources/recording/migrations.ts";
 import { RecordedDigests } from "../../../../src/cluster/sources/recording/recorded-digests.ts";
 import type { DigestSource } from "../../../../src/cluster/sources/source.ts";
 import { type Json, resolveEnv, seededRandom, type Transport } from "../../../../src/library/base/index.ts";
@@ -510,7 +511,7 @@ describe("the types in a recording of an earlier release", () => {
       { group, resource: "gadgets" },
     ].map((type) => ({ version: "v1", kind: "Kind", namespaced: true, ...type }));
     const { observer, digests } = replayOf([
-      { type: "PROFILES", at: "2026-01-01T00:00:00Z", types, namespaces: [], unread: [] },
+      migrateLine({ type: "PROFILES", at: "2026-01-01T00:00:00Z", types, namespaces: [], unread: [] }),
     ]);
     expect([...observer.types.keys()].map(({ origin }) => origin)).toEqual(["built-in", "user", "named"]);
     expect(digests.unchecked()).toEqual([]);

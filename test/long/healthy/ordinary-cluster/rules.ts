@@ -15,13 +15,10 @@ const SERIES = [
   `workqueue_adds_total{${KCM}, name="horizontalpodautoscaler"}`,
   `workqueue_longest_running_processor_seconds{${KCM}, name="job"}`,
   `queue:workqueue_finished:total{${KCM}, name="job"} > 0`,
-  `controller:workqueue_depth:sum{${KCM}, controller="job"}`,
-  'controller:workqueue_depth:sum{job="kube-scheduler"}',
+  'workqueue_depth{job="kube-scheduler"}',
   `controller_runtime_reconcile_total{${PEER}, controller="orders", result="success"} > 0`,
   `workqueue_longest_running_processor_seconds{${PEER}, name="orders"}`,
   `queue:workqueue_finished:total{${PEER}, name="orders"} > 0`,
-  `controller:workqueue_depth:sum{${PEER}, controller="orders"}`,
-  `controller:reconcile_errors:increase15m{${PEER}, controller="orders"}`,
   `rest_client_requests_total{${PEER}, code="200", method="GET"}`,
   'apiserver_watch_cache_consistent_read_total{resource="jobs", fallback="false"}',
 ];
@@ -51,7 +48,7 @@ export function testRules(sceneOf: () => Scene): void {
 
   test("every queue drains, and every worker finishes", async () => {
     // Without a cloud provider, the service controller of old versions does not start, but fills its queue of nodes.
-    const queues = `controller:workqueue_depth:sum${kubernetesMinor() < 31 ? '{controller!="node"}' : ""}`;
+    const queues = `workqueue_depth${kubernetesMinor() < 31 ? '{name!="node"}' : ""}`;
     await whenNone(`up == 0 or ${queues} != 0 or workqueue_longest_running_processor_seconds > 1`);
   });
 
