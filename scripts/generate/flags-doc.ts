@@ -61,8 +61,8 @@ ${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`
 These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` and \`--controllers\`.
 
 - A file may be in UTF-8, or in UTF-16 with a byte order mark, and may have any line endings.
-- Indent with ordinary spaces, and use straight quotes. An error names the line of a tab, a no-break space, a curly
-  quote, a shell prompt or a code fence.
+- Curly quotes and no-break spaces count as plain ones. An error names the line of a shell prompt, a code fence, or a
+  tab that indents.
 - The file of \`--config\` must have a single YAML document. The other files may have several documents, whose lists are
   joined. Empty documents are ignored.
 - Stalewatch warns about a name that probably matches nothing, and prints where the name is. Examples are the namespace

@@ -1,4 +1,4 @@
-import { isRecord } from "../../library/base/index.ts";
+import { bareValue, isRecord } from "../../library/base/index.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 
 export interface Sources {
@@ -55,7 +55,7 @@ export function variableOf(flag: Flag<unknown>): string | undefined {
 
 function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }: UserValue): readonly string[] {
   if (!repeatable || only === "file" || isMap) return texts;
-  return texts.flatMap((text) => split?.(text) ?? text.split(",").map((item) => item.trim())).filter(Boolean);
+  return texts.flatMap((text) => split?.(text) ?? text.split(",").map(bareValue)).filter(Boolean);
 }
 
 async function readConfigFile(

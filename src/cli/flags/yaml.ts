@@ -1,4 +1,14 @@
-import { type Alias, type Document, isScalar, isSeq, LineCounter, type Node, parseAllDocuments, visit } from "yaml";
+import {
+  type Alias,
+  type Document,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  parseAllDocuments,
+  visit,
+  type YAMLError,
+} from "yaml";
 import {
   fileProblem,
   firstForeignLine,
@@ -12,6 +22,7 @@ import {
 } from "../../library/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import type { Migration } from "./migrations.ts";
+import { withPlainIndentation, withPlainTypography } from "./typography.ts";
 
 /** Much more than any configuration needs. The parser uses a kilobyte for each level of nesting. */
 const MAX_LENGTH = 128 * 1_024;
@@ -71,10 +82,7 @@ function parse(path: string, flag: string): readonly ParsedDocument[] {
   const text = read(path, flag);
   const foreign = firstForeignLine(text);
   if (foreign) throw new UsageError(`${oneLine(path)} line ${foreign.line} ${foreign.problem}`, foreign.remedy);
-  const lineCounter = new LineCounter();
-  // Warnings would go to standard error and quote the file.
-  const documents = parseAllDocuments(text, { lineCounter, prettyErrors: false, logLevel: "error" });
-  const [problem] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
+  const { documents, lineCounter, problem } = parseAsMeant(text);
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
   const lineOf = (node: Node | undefined): number => lineAt(node?.range?.[0]);
   const invalid = (line: number, error: unknown): UsageError => {
@@ -84,14 +92,6 @@ function parse(path: string, flag: string): readonly ParsedDocument[] {
   return documents.flatMap((document) => {
     const { contents } = document;
     if (contents === null || (isScalar(contents) && contents.value === null)) return [];
-    const pasted = pastedScalar(document);
-    if (pasted) {
-      const where = `${oneLine(path)} line ${lineOf(pasted)}`;
-      throw new UsageError(
-        `${where} has curly quotes or an invisible character, as text from a document does`,
-        "retype it",
-      );
-    }
     try {
       const value = withSpelling(document, (scalar) => typeof scalar === "number" && scalar !== 0);
       const spelled = withSpelling(document, (scalar) => typeof scalar !== "symbol");
@@ -105,17 +105,27 @@ function parse(path: string, flag: string): readonly ParsedDocument[] {
   });
 }
 
-/** YAML takes these for ordinary characters, so `name: “backup”` would keep its quotes, and silently match nothing. */
-const PASTED =
-  /^[“”„‘’‚«]|(?:^|[-:])[\u00a0\u2000-\u200a\u202f\u3000]|[\u00a0\u2000-\u200a\u202f\u3000](?:$|#)|[\u200b\u2060]/;
+interface Stream {
+  readonly documents: readonly Document.Parsed[];
+  readonly lineCounter: LineCounter;
+  readonly problem: YAMLError | undefined;
+}
 
-/** Returns the first unquoted scalar in which such a character stands where a quote or a space was meant. */
-function pastedScalar(document: Document): Node | undefined {
-  const found: Node[] = [];
-  visit(document, {
-    Scalar: (_, scalar) => void (scalar.type === "PLAIN" && PASTED.test(scalar.source ?? "") && found.push(scalar)),
-  });
-  return found[0];
+/** If only the text as it is written is valid, its curly quotes and no-break spaces are part of a sentence. */
+function parseAsMeant(text: string): Stream {
+  const plain = withPlainTypography(text);
+  const meant = parseStream(plain);
+  if (!meant.problem || plain === text) return meant;
+  const written = parseStream(text);
+  return written.problem ? meant : written;
+}
+
+function parseStream(text: string): Stream {
+  const lineCounter = new LineCounter();
+  // Warnings would go to standard error and quote the file.
+  const documents = parseAllDocuments(text, { lineCounter, prettyErrors: false, logLevel: "error" });
+  const [problem] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
+  return { documents, lineCounter, problem };
 }
 
 /** The width of a tab is unknown. The parser may take its line as the rest of a value, and complain about the line before. */
@@ -137,7 +147,7 @@ function read(path: string, flag: string): string {
   } catch (error) {
     throw new UsageError(`cannot read ${flag} ${oneLine(path)}: ${fileProblem(error)}`);
   }
-  if (text.length <= MAX_LENGTH) return text;
+  if (text.length <= MAX_LENGTH) return withPlainIndentation(text);
   throw new UsageError(`${oneLine(path)} is larger than ${MAX_LENGTH >> 10} KiB`, "remove unrelated content");
 }
 

@@ -32,8 +32,10 @@ function typosBetween(from: string, to: string): number {
   return typos.at(-1) ?? 0;
 }
 
-/** Text in the quotes that word processors and chats put in place of straight ones. */
-const WHOLLY_QUOTED = /^[“”„‘’‚«]([^\n]*?)[“”‘’»]$/;
+/** The source of a pattern for text in the quotes that word processors and chats put in place of straight ones. Captures the text. */
+export const CURLY_QUOTED: string = String.raw`[“”„‘’‚«]([^\n]*?)[“”‘’»]`;
+
+const WHOLLY_QUOTED = new RegExp(`^${CURLY_QUOTED}$`);
 
 /** Returns undefined unless one pair of curly quotes encloses the whole text. */
 export function inCurlyQuotes(text: string): string | undefined {
@@ -41,7 +43,7 @@ export function inCurlyQuotes(text: string): string | undefined {
   return quoted === undefined || /[“”„‘«»]/.test(quoted) ? undefined : quoted;
 }
 
-/** Removes curly quotes and white space around the value of an annotation, which, unlike a file, can't be rejected. */
+/** Removes curly quotes and white space around a value in a stored annotation or settings file. */
 export function bareValue(text: string): string {
   return (inCurlyQuotes(text.trim()) ?? text).trim();
 }

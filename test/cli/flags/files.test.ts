@@ -32,6 +32,8 @@ describe("a settings file", () => {
   it.each<readonly [string, (text: string) => string | Uint8Array]>([
     ...SAVED_FORMS,
     ["separators around it", (text) => `---\n# A comment\n---\n${text}---\n`],
+    ["no-break spaces", (text) => text.replaceAll(" ", "\u00a0").replaceAll("\n", "\u00a0\n")],
+    ["curly quotes", (text) => text.replaceAll(/: '?([^'\n]+)'?$/gm, ": “$1”")],
     ["tabs around values", (text) => text.replaceAll(/: (.*)/g, ":\t$1\t")],
   ])("means the same with %s", async (_, convert) => {
     for (const flag of FLAGS) {
@@ -42,21 +44,24 @@ describe("a settings file", () => {
     }
   });
 
-  it.each(PASTED_FORMS)("with %s gets an error that names the cause", async (_, save, error) => {
-    for (const flag of FLAGS) await expect(read(flag, save(FILES[flag]))).rejects.toThrow(error);
-  });
-
-  it.each(["context: “a”", "namespace: [a, ‘b’]", "context: a\u00a0", "context: \u00a0a", "context: a\u200b"])(
-    "is rejected with %j, which would match nothing",
-    async (line) => {
-      await expect(read("config", `max-series: 1\n${line}`)).rejects.toThrow("line 2 has curly quotes or an invisible");
+  it.each(PASTED_FORMS.filter(([name]) => name !== "no-break spaces"))(
+    "with %s gets an error that names the cause",
+    async (_, save, error) => {
+      for (const flag of FLAGS) await expect(read(flag, save(FILES[flag]))).rejects.toThrow(error);
     },
   );
+
+  it("may have commas and comments next to curly quotes", async () => {
+    const { settings } = await read("config", "namespace: [“a”, ‘b’] # “c”\ncontext: “it's: a, b” # d");
+    expect(settings).toMatchObject({ namespaces: ["a", "b"], context: "it's: a, b" });
+  });
 
   it.each([
     ['"“a”:\u00a0b"', "“a”:\u00a0b"],
     ["|-\n  “a”:\u00a0b", "“a”:\u00a0b"],
     ["a\u00a0b, “c”, d", "a\u00a0b, “c”, d"],
+    ["“a”, b", "“a”, b"],
+    ["a:\u00a0b", "a:\u00a0b"],
   ])("keeps the typography in the text %j", async (value, context) => {
     expect((await read("config", `context: ${value}`)).settings).toMatchObject({ context });
   });
