@@ -9,6 +9,7 @@ import { publishLocation } from "./location-metric.ts";
 import { catalog, ClusterMonitor } from "./monitor.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { monitorLayout } from "./page/layout.ts";
+import { monitorLimits } from "./page/limits.ts";
 import { pageAssets } from "./page/page-assets.ts";
 import { servedParts } from "./routes.ts";
 import { serviceMonitorNotes } from "./service-monitors.ts";
@@ -95,7 +96,7 @@ export class Sidecar {
         ...servedParts(monitor, env.clock),
         { routes: { collectors: () => ({ collectors: this.#meter.collectors() }) } },
       ],
-      page: { layout: monitorLayout, assets: pageAssets },
+      page: { layout: monitorLayout, limits: monitorLimits, assets: pageAssets },
       process: {
         scope: namespaces.join(", ") || "All namespaces",
         program: this.#program,

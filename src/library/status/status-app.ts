@@ -40,10 +40,18 @@ export interface PageAssets {
   readonly styles: string;
 }
 
+/** Keeps a large state small. It is separate from the layout, so that the browser doesn't load it. */
+export interface StateLimits<S extends PageState = PageState> {
+  /** Limits the size of the whole state, and keeps what the view is looking for. */
+  cut(state: S, view: View): S;
+  /** The state as the server sends it, with entries that compress better. */
+  pack(state: S): S;
+}
+
 export interface StatusSources {
   readonly parts: readonly StatusPart[];
   /** The script has the same layout. */
-  readonly page: { readonly layout: Layout; readonly assets: () => Promise<PageAssets> };
+  readonly page: { readonly layout: Layout; readonly limits?: StateLimits; readonly assets: () => Promise<PageAssets> };
   readonly process: Omit<ProcessInfo, "isScraped" | "scrapeNotes"> & {
     readonly metrics: { readonly unreadMs: number };
     /** Called only while nothing scrapes the process. */
@@ -111,7 +119,7 @@ const PAGE_POLICY =
 
 function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv): void {
   const read = (): PageState => pageState(sources, env.clock);
-  const { layout, assets } = sources.page;
+  const { layout, limits, assets } = sources.page;
   const file = (path: string, type: string, render: (query: string) => string | Promise<string>): void => {
     app.get(path, (request, response) => {
       response.setHeader("content-security-policy", PAGE_POLICY);
@@ -123,7 +131,7 @@ function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv
       });
     });
   };
-  const cut = (state: PageState, view: View): PageState => layout.findings?.cut(state, view) ?? state;
+  const cut = (state: PageState, view: View): PageState => limits?.cut(state, view) ?? state;
   file("/", "html", (query) => {
     const view = parseView(query);
     return renderDocument(layout, { state: cut(read(), view), view, now: env.clock.now() });
@@ -132,7 +140,7 @@ function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv
   file("/page.css", "css", async () => (await assets()).styles);
   const readForSearches = (): ((search: string) => PageState) => {
     const state = read();
-    return (search) => layout.findings?.pack(cut(state, parseView(search))) ?? state;
+    return (search) => limits?.pack(cut(state, parseView(search))) ?? state;
   };
   const events = new EventStream(readForSearches, sources.signal, env);
   app.get("/api/v1/events", (request, response) => {

@@ -8,24 +8,23 @@ import {
   type PageState,
   pluralize,
   queuesSection,
-  searchOf,
   type Section,
   syncPeriodSection,
 } from "../../library/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
-import { brokenControllersSection, controllersSection, cutControllers } from "../../controllers/page/index.ts";
-import { cronJobsSection, type CronJobsState, cutCronJobs } from "../../jobs/cronjobs/page/index.ts";
-import { isUrgent, openProblem, packFindings, unpackFindings } from "../../cluster/findings/page/index.ts";
-import { cutFindings, detail, type JobsState } from "../../jobs/page/index.ts";
+import { brokenControllersSection, controllersSection } from "../../controllers/page/index.ts";
+import { cronJobsSection, type CronJobsState } from "../../jobs/cronjobs/page/index.ts";
+import { isUrgent, openProblem, unpackFindings } from "../../cluster/findings/page/index.ts";
+import { detail, type JobsState } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../lag/targets/page/index.ts";
 import { objectsSection } from "./leases.ts";
 
-type SidecarPageState = PageState &
+export type SidecarPageState = PageState &
   JobsState &
   ControllersState &
   CronJobsState &
   TargetsState & {
-    /** The namespaces of everything that the page could list. `cut` adds them. */
+    /** The namespaces of everything that the page could list. `monitorLimits` adds them. */
     readonly namespaces?: readonly string[];
     /** An own cache that may have missed changes since another one went stale. */
     readonly unconfirmedCache: string | null;
@@ -41,30 +40,12 @@ const findingList: FindingList<SidecarPageState> = {
     return problem && detail(page, problem);
   },
   namespaces: ({ namespaces = [] }) => namespaces,
-  cut(state, view) {
-    const findings = cutFindings(state.findings, view);
-    const cronJobs = cutCronJobs(state.cronJobs, view);
-    const controllers = cutControllers(state.controllers, view);
-    const isWhole = findings === state.findings && cronJobs === state.cronJobs && controllers === state.controllers;
-    const cutFor = isWhole ? null : searchOf(view);
-    return { ...state, findings, cronJobs, controllers, cutFor, namespaces: namespacesIn(state) };
-  },
   omitted: ({ findings: { problems, totals, omittedMatches } }) => ({
     all: totals.stuck + totals.failed - problems.filter(isUrgent).length,
     matching: omittedMatches,
   }),
-  pack: packFindings,
   unpack: unpackFindings,
 };
-
-function namespacesIn({ findings, cronJobs, controllers }: SidecarPageState): readonly string[] {
-  const objects = [
-    ...findings.problems.flatMap(({ finding, members }) => [finding.object, ...members]),
-    ...cronJobs.listed,
-    ...controllers.listed.flatMap(({ waitingObjects, loops }) => [...waitingObjects, ...loops]),
-  ];
-  return [...new Set(objects.map(({ namespace }) => namespace))].toSorted();
-}
 
 function ownProblem(state: SidecarPageState): string | undefined {
   const problem = ownCacheProblem(state, (resource) => resource === "jobs.batch" || resource === "pods");

@@ -57,13 +57,9 @@ export interface FindingList<S extends PageState> {
   detail(page: Page<S>): Content;
   /** The namespaces that a user can select. */
   namespaces(state: S): readonly string[];
-  /** Limits the size of the whole state, and keeps what the view is looking for. Runs on the server. */
-  cut(state: S, view: View): S;
-  /** How many problems `cut` has left out, and how many of those match its view. */
+  /** How many problems the server has left out, and how many of those match its view. */
   omitted(state: S): { readonly all: number; readonly matching: number };
-  /** The state as the server sends it, with entries that compress better. */
-  pack(state: S): S;
-  /** Restores the entries in the fields of an event. */
+  /** Restores the entries that the server packed in the fields of an event. */
   unpack(fields: Partial<S>): Partial<S>;
 }
 
