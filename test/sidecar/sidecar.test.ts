@@ -2,6 +2,7 @@ import { createServer } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../src/library/base/index.ts";
 import type { CachesReport, QueuesReport, RequeuesReport } from "../../src/library/status/index.ts";
+import type { ControllersReport } from "../../src/controllers/index.ts";
 import type { JobsReport } from "../../src/jobs/index.ts";
 import { defineResource, resources } from "../../src/library/kube/index.ts";
 import { Sidecar } from "../../src/sidecar/index.ts";
@@ -309,6 +310,18 @@ describe("bad input", () => {
     allow();
     await cluster.settle({ advance: 120_000 });
     expect((await sidecar.get("health", "/readyz")).status).toBe(200);
+  });
+
+  it.each([
+    ["a built-in type outside its role is not covered", 403, "fine", "forbidden"],
+    ["a built-in type that fails to load is unknown", 500, "unknown", undefined],
+  ])("%s", async (_, status, conclusion, reason) => {
+    cluster.faults.failRequests({ status, match: { resource: "deployments" } });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 90_000 });
+    const report = await sidecar.json<ControllersReport>("/api/v1/controllers");
+    expect(report).toMatchObject({ conclusion });
+    expect(report.unchecked.find(({ type }) => type === "deployments.apps")?.reason).toBe(reason);
   });
 
   it("a missing type is logged once with a suggestion, and cached once it is installed", async () => {

@@ -99,6 +99,11 @@ describe("a sidecar with --keep-logs", () => {
     }
   });
 
+  it.each([true, false])("tells a script whether the log was kept: %s", async (keepLogs) => {
+    await failed({ keepLogs });
+    expect((await jobs(false)).includes("was saved before its pod was deleted")).toBe(keepLogs);
+  });
+
   it("shows it as text on the page, and nowhere else", async () => {
     await failed();
     const page = (await sidecar.get("status", "/?finding=default/Job/a/job-failed")).body;
