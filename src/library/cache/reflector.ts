@@ -198,10 +198,9 @@ export class Reflector<T extends KubeObject> {
 
   async #list(state: Listing): Promise<State<T>> {
     this.#request = undefined;
-    const polls = this.#renewals !== undefined;
     const list =
       (await this.#listByWatch()) ??
-      (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded(), polls));
+      (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded(), !!this.#renewals));
     await this.#replace(list, state);
     this.#renewals?.listed(list.version);
     return transitions.afterList(list);
