@@ -34,6 +34,6 @@ export const PASTED_FORMS: readonly (readonly [...FileForm, error: RegExp])[] = 
   ["a fence", below("```yaml"), /line 2:? is a code fence/],
   ["colors", (text) => utf8(`\u001B[94m${text}`), /line 1:? has terminal colors/],
   ["timestamps", (text) => utf8(text.replaceAll(/^(?=.)/gm, "2026-01-02T03:04:05Z ")), /line 1:? starts with a log's/],
-  ["no-break spaces", (text) => utf8(text.replaceAll(/^ +/gm, "\u00A0\u00A0")), /line \d+:? is indented with no-break/],
+  ["no-break spaces", (text) => utf8(text.replaceAll(/^ +/gm, "\u00A0\u00A0")), /line \d+:? has no-break/],
   ["UTF-16 without a byte order mark", utf16, /UTF-16 without a byte order mark/],
 ];

@@ -80,7 +80,7 @@ interface ParsedDocument {
 /** Returns the documents that are not empty. */
 function parse(path: string, flag: string): readonly ParsedDocument[] {
   const text = read(path, flag);
-  const foreign = firstForeignLine(text);
+  const foreign = firstForeignLine(withPlainTypography(text));
   if (foreign) throw new UsageError(`${oneLine(path)} line ${foreign.line} ${foreign.problem}`, foreign.remedy);
   const { documents, lineCounter, problem } = parseAsMeant(text);
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;

@@ -16,7 +16,7 @@ const FOREIGN_LINES: readonly (readonly [pattern: RegExp, problem: string, remed
     "remove it",
   ],
   [/^\[?(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d\S* /, "starts with a log's timestamp", "remove it from each line"],
-  [/^(?:- ?)?\u00A0/, "is indented with no-break spaces, as text from a web page is", "replace them with spaces"],
+  [/^(?:- ?|[\w-]+:)?\u00A0/, "has no-break spaces, as text from a web page does", "replace them with spaces"],
 ];
 
 /** `problem` continues a sentence that starts with a file and a line. It quotes nothing, because the line may have a token. */

@@ -68,7 +68,7 @@ function lateWrites(seconds: number, labels: Labels = {}): Changes {
   return { ...FEW_SKIPS, late: series("stalewatch_cache_late_write_seconds", cache, seconds, 0) };
 }
 
-/** The library 0.3.0 skips few reconciles, and knows only how long they wait. Scrapes see a half of each wait. */
+/** A controller on client-node informers skips few reconciles, and knows only how long they wait. Scrapes see a half of each wait. */
 function waits(seconds: number, perMinute: number = 2): Changes {
   return {
     ...FEW_SKIPS,

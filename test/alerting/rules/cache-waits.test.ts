@@ -14,8 +14,8 @@ const LATE_WRITE = "stalewatch_cache_late_write_seconds";
 const PROGRAM = { namespace: "ops", job: "machine" };
 const JOBS = { ...PROGRAM, controller: "machine", group: "batch", resource: "jobs" };
 
-/** A controller of the library 0.3.0 that skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
-function olderLibrary(skips: number, waitSeconds: number): Series[] {
+/** A controller that measures only its waits, and skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
+function onlyWaits(skips: number, waitSeconds: number): Series[] {
   return [
     series("stale_sync_skips_total", JOBS, skips, 0),
     series("stale_sync_skips_total", { ...JOBS, resource: "machines" }, 0, 0),
@@ -30,7 +30,7 @@ function olderLibrary(skips: number, waitSeconds: number): Series[] {
 /** The state of its cache begins a scrape after the first skip. With `lateSeconds` 0, its keys wait for bookmarks of a healthy cache. */
 function library(skips: number, lateSeconds: number, resource = "jobs"): Series[] {
   const cache = { ...PROGRAM, name: "stalewatch", group: "batch", version: "v1", resource };
-  return [...olderLibrary(skips, 45), { ...series(LATE_WRITE, cache, lateSeconds, 0), from: START + 1 }];
+  return [...onlyWaits(skips, 45), { ...series(LATE_WRITE, cache, lateSeconds, 0), from: START + 1 }];
 }
 
 /** The sidecar knows of the lag a minute after the first skip. */
@@ -57,8 +57,8 @@ const manager = [
 const LAGS: Readonly<Record<string, readonly [alert: string, series: Series[]]>> = {
   "a controller of the library": [SKIPS, library(69, 45)],
   "a controller of the library that skips few reconciles": [SKIPS, library(2, 31)],
-  "a controller of the library 0.3.0": [SKIPS, olderLibrary(69, 45)],
-  "a controller of the library 0.3.0 that skips few reconciles": [SKIPS, olderLibrary(2, 31)],
+  "a controller that measures only waits": [SKIPS, onlyWaits(69, 45)],
+  "a controller that measures only waits, and skips few reconciles": [SKIPS, onlyWaits(2, 31)],
   "a controller of the library with a sidecar": [LAGGING, [...library(69, 45), ...seenBySidecar("machine")]],
   "controller-runtime with read-your-writes": [READS, readYourWrites],
   "kube-controller-manager": [SKIPS, manager],
@@ -87,7 +87,7 @@ const clusterApi = [
 /** Each skips most of its reconciles, although its cache is in time. */
 const MEASURED: Readonly<Record<string, readonly Series[]>> = {
   "the library's writes arrive in time": library(69, 0),
-  "the library 0.3.0 waits briefly": olderLibrary(69, 1),
+  "a controller that measures only waits is quick": onlyWaits(69, 1),
   "the sidecar calls the cache fresh": [...manager, verdict("pods", true), verdict("secrets", false)],
   "the sidecar knows the program by its informers": [
     ...withLabels(manager, { job: "kube-controller-manager" }),
@@ -114,8 +114,8 @@ const nowAndThen = [
 const QUIET: Readonly<Record<string, readonly Series[]>> = {
   "keys wait for bookmarks of a healthy cache": library(2, 0),
   "another cache is late": library(2, 31, "cronjobs"),
-  "no write has had a response yet": [...olderLibrary(2, 45), series("stalewatch_cache_scope_info", PROGRAM, 1, 1)],
-  "the waits of the library 0.3.0 are within the budget": olderLibrary(2, 30),
+  "no write has had a response yet": [...onlyWaits(2, 45), series("stalewatch_cache_scope_info", PROGRAM, 1, 1)],
+  "the only measured waits are within the budget": onlyWaits(2, 30),
 };
 
 /** Scrapes that show late caches. A restart takes a minute, and the watches need up to another to resume. */
