@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { defineIndex } from "../../../src/library/cache/index.ts";
 import { MAX_PENDING_BYTES, MAX_PENDING_WRITES } from "../../../src/library/cache/pending-writes.ts";
 import { defineResource, type KubeObject, metadataOf, resources } from "../../../src/library/kube/index.ts";
@@ -87,6 +87,26 @@ describe("a read while the cache is late", () => {
     expect(scene.reads.get(A)?.metadata.uid).toBe(metadata.uid);
   });
 
+  it("hides the cached object if a delete has removed its successor", async () => {
+    await using scene = await startLate();
+    scene.cluster.objects.delete(runs, A);
+    scene.cluster.objects.create(runs, draft("a"));
+    await scene.write.delete(runs, A);
+    expect(scene.names()).toEqual([]);
+  });
+
+  it("keeps hiding a deleted object while the watch replays how it left the selector and came back", async () => {
+    await using scene = await startLate({ scope: { labelSelector: "tier=gold" } });
+    scene.faults.delay(runs, 5_000);
+    for (const tier of ["iron", "gold"]) {
+      scene.cluster.objects.patch(runs, A, { metadata: labeled(tier) });
+      await scene.advance(1);
+    }
+    await scene.write.delete(runs, A);
+    await scene.advance(4.5);
+    expect([scene.cache.lister.list().length, scene.names()]).toEqual([1, []]);
+  });
+
   it("shows no dry run, no rejected write, and no write without a response", async () => {
     await using scene = await startLate();
     await scene.write.create(runs, draft("b"), { dryRun: true });
@@ -132,6 +152,12 @@ describe("a read while the cache is late", () => {
   });
 });
 
+it("a read with nothing pending returns the store's own result", async () => {
+  await using scene = await startLate();
+  const list = vi.spyOn(scene.cache.lister, "list");
+  expect(scene.reads.list()).toBe(list.mock.results[0]?.value);
+});
+
 describe("a pending write", () => {
   it("outlasts a relist from an older state", async () => {
     await using scene = await startLate();
@@ -148,16 +174,21 @@ describe("a pending write", () => {
     ]);
   });
 
-  it("isn't kept if the object was deleted before the response arrived", async () => {
-    await using scene = await startWriting(runs);
-    scene.network.responseMs = () => 25_000;
-    const created = scene.write.create(runs, draft("a"));
-    await scene.advance(1);
-    scene.cluster.objects.delete(runs, A);
-    await scene.advance(25);
-    await created;
-    expect(scene.names()).toEqual([]);
-  });
+  it.each(["an event", "a list"])(
+    "isn't kept if %s showed its deletion before the response arrived",
+    async (source) => {
+      await using scene = await startWriting(runs);
+      scene.network.responseMs = ({ method }) => (method === "POST" ? 25_000 : 0);
+      if (source === "a list") scene.faults.halfOpen();
+      const created = scene.write.create(runs, draft("a"));
+      await scene.advance(1);
+      scene.cluster.objects.delete(runs, A);
+      if (source === "a list") scene.cache.relist("verification");
+      await scene.advance(25);
+      await created;
+      expect(scene.names()).toEqual([]);
+    },
+  );
 
   it.each([
     ["the cache has", 0],
