@@ -151,10 +151,14 @@ export function hasProblem({ status, finding }: Pick<ControllerView, "status" | 
   return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
 }
 
+/** The reasons for an unchecked type that make its controller's status unknown. */
+const CAUSES_OF_UNKNOWN: ReadonlySet<Unchecked["reason"]> = new Set(["forbidden", "unreadable", "no-times"]);
+
 /**
- * Whether the controller's unknown status stands in the way of an all-clear. It doesn't if its type is reported as
- * unchecked, because only the caller knows whether that type was part of the question.
+ * Whether the controller's unknown status stands in the way of an all-clear. It doesn't if an unchecked type explains
+ * it, because only the caller knows whether that type was part of the question.
  */
 export function isInDoubt({ status, resources }: ControllerView, unchecked: readonly Unchecked[]): boolean {
-  return status === "unknown" && !unchecked.some(({ type }) => resources.includes(type));
+  const explains = ({ type, reason }: Unchecked): boolean => CAUSES_OF_UNKNOWN.has(reason) && resources.includes(type);
+  return status === "unknown" && !unchecked.some(explains);
 }

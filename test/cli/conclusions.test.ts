@@ -290,16 +290,37 @@ it.each([
 ])("if a change is waiting and the API server's watch cache %s, the conclusion is %s", async (state, conclusion) => {
   ageMs = HOUR;
   cluster.objects.create(deployments, { metadata: { name: "web", namespace: "shop" }, spec: {}, status: {} });
+  const { json } = await command("controllers", state === "is current" ? await inCluster() : await inStaleCluster());
+  expect(json.conclusion).toBe(conclusion);
+});
+
+it("doesn't clear a controller whose status is unknown because another of its types has no convention", async () => {
+  const gadgets = { group: "shop.example.com", version: "v1", kind: "Gadget", resource: "gadgets" };
+  cluster.register({ ...gadgets, subresources: ["status"] });
+  cluster.objects.create(gadgets, { metadata: { name: "first", namespace: "shop" }, spec: {}, status: { size: 1 } });
+  const rules = [{ apiGroups: [gadgets.group], resources: ["widgets/status", "gadgets/status"], verbs: ["patch"] }];
+  cluster.objects.patch({ group: "rbac.authorization.k8s.io", resource: "clusterroles" }, "shop", { rules });
+  const healthy = await command("controllers", "shop", "--exit-code", await inCluster());
+  expect(healthy.json).toMatchObject({ conclusion: "fine", unchecked: [{ reason: "no-convention" }] });
+
+  ageMs = HOUR;
+  cluster.objects.create(deployments, { metadata: { name: "web", namespace: "shop" }, spec: {}, status: {} });
+  const { codes, json } = await command("controllers", "shop", "--exit-code", await inStaleCluster());
+  expect(json.controllers).toMatchObject([{ status: "unknown" }]);
+  expect(codes).toEqual([1, 1, 1]);
+});
+
+/** Serves the cluster through an API server whose watch cache is behind. */
+async function inStaleCluster(): Promise<string> {
   const server = await serve((request, response) => {
-    if (state === "is current" || !request.url?.includes("stalewatch-test") || request.url.includes("resourceVersion"))
+    if (!request.url?.includes("stalewatch-test") || request.url.includes("resourceVersion"))
       return forward(cluster.url, request, response);
     const message = "Too large resource version: 900, current: 5";
     const status = { kind: "Status", code: 429, reason: "TooManyRequests", message };
     response.writeHead(429, { "content-type": "application/json" }).end(JSON.stringify(status));
   });
-  const { json } = await command("controllers", `--kubeconfig=${fileOf(kubeconfigText({ server }))}`);
-  expect(json.conclusion).toBe(conclusion);
-});
+  return `--kubeconfig=${fileOf(kubeconfigText({ server }))}`;
+}
 
 describe.each(["jobs", "cronjobs"])("%s, for a CronJob whose run at noon is missing", (name) => {
   it.each([
