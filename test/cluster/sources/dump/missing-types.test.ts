@@ -40,7 +40,7 @@ describe("a dump without Jobs", () => {
 
   it("gets no all-clear", async () => {
     expect(await jobs(events)).toEqual({
-      code: 0,
+      code: 1,
       out: "Cannot determine whether Jobs are stuck. Not read: jobs.batch.\n",
       err: "note: dump: there are no Jobs, so none was checked\n",
     });
@@ -70,7 +70,7 @@ describe("a dump without pods", () => {
     expect(await findingsIn(withStatus(status) + NO_PODS)).toMatchObject([{ check }]);
     expect(await findingsIn(withStatus(status))).toEqual([]);
     expect(await jobs(withStatus(status))).toMatchObject({
-      code: 0,
+      code: 1,
       out: "Cannot determine whether Jobs are stuck: 1 of 1 Job unknown. Not read: pods.\n",
     });
   });
