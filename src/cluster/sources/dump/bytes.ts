@@ -15,6 +15,8 @@ interface PeekedBytes {
   readonly bytes: Bytes;
   /** Releases the source. Call it even if you have read nothing. */
   readonly close: () => Promise<void>;
+  /** Whether it holds the xz decoder, which reads one stream at a time, and so is busy until `close`. */
+  readonly usesXz?: boolean;
   readonly isCompressed?: boolean;
 }
 
@@ -26,7 +28,7 @@ interface PeekedBytes {
 export async function decompressed(source: Bytes, { xz = true }: { readonly xz?: boolean } = {}): Promise<PeekedBytes> {
   const file = await peek(source);
   if (file.start.startsWith("\u001f\u008b")) return { ...(await peek(fromGzip(file.bytes))), isCompressed: true };
-  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true } : file;
+  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true, usesXz: true } : file;
 }
 
 async function* fromGzip(bytes: Bytes): Bytes {

@@ -13,6 +13,8 @@ const DOCUMENT = /\.(?:docx|xlsx|pptx|od[tsp]|jar)$/i;
 const ATTRIBUTES = /(?:^|[\\/])\._/;
 /** Logs, of which a must-gather has thousands, hidden files, and the directories of a zip archive. */
 const NEVER_A_DUMP = /(?:\.log|logs\.txt)(?:\.[\d-]+)?(?:\.(?:[gx]z|bz2|zst))?$|(?:^|[\\/])\.[^./\\]|\/$/i;
+/** A must-gather includes the Insights Operator's archives, which have older samples of the same cluster's objects. */
+const INSIGHTS_ARCHIVE = /(?:^|[\\/])insights-\d{4}-\d\d-\d\d-\d{6}\.tar\.gz$/;
 const OBJECT = /^[\s-]*apiVersion: \S|"apiVersion": *"/m;
 const MAX_NAMED = 5;
 
@@ -31,6 +33,7 @@ export class FolderFiles {
 
   /** Returns true if the file is to be read. `name` is how notes refer to it. */
   async includes(path: string, name: string, open: () => Bytes): Promise<boolean> {
+    if (INSIGHTS_ARCHIVE.test(path)) return false;
     if ([DUMP, TIMESTAMP, ARCHIVE].some((pattern) => pattern.test(path)) && !ATTRIBUTES.test(path)) {
       this.#hasDumps = true;
       return true;

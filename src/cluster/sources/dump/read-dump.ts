@@ -58,7 +58,7 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
   const dump = new Dump(now, options);
   const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    const reading = { ...options, dump, isInArchive: false };
+    const reading = { ...options, dump, isInArchive: false, isInXz: false };
     await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
   dump.end();
@@ -124,6 +124,7 @@ function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
 interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expectsRecording"> {
   readonly dump: Dump;
   readonly isInArchive: boolean;
+  readonly isInXz: boolean;
 }
 
 /** A file shorter than this was cut off within its magic number, so only its name shows that it was an archive. */
@@ -135,10 +136,9 @@ function isCutArchive({ name }: DumpInput, start: string): boolean {
 }
 
 async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
-  const { dump, signal, isInArchive } = reading;
+  const { dump, signal, isInArchive, isInXz } = reading;
   try {
-    // The xz decoder reads one stream at a time, and may be busy with the archive.
-    const { start, bytes, close, isCompressed } = await decompressed(file.open(), { xz: !isInArchive });
+    const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
     try {
       if (!isCompressed && isCutArchive(file, start)) throw new Error("unexpected end of file");
       const format = archiveFormat(start);
@@ -153,7 +153,7 @@ async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
         );
       } else {
         const files = format === "tar" ? tarFiles(bytes) : zipFiles(file.path ?? bytes);
-        await readArchive(file, files, { ...reading, isInArchive: true });
+        await readArchive(file, files, { ...reading, isInArchive: true, isInXz: usesXz });
       }
     } finally {
       await close();

@@ -70,7 +70,7 @@ export class SectionParser {
   #startLine(line: string): void {
     const foreign = foreignLine(line);
     const isError = KUBECTL_ERROR.test(line);
-    this.#skipsLine = foreign !== undefined || isError || KUBECTL_REMARK.test(line);
+    this.#skipsLine = foreign !== undefined || isError || KUBECTL_REMARK.test(line) || line.startsWith("#");
     if (foreign) {
       this.#onParsed({ line: this.#line, problem: `${foreign.problem}: ${foreign.remedy}` });
       this.#endSection();

@@ -61,6 +61,7 @@ describe("a dump", () => {
       JSON.stringify({ kind: "JobList", apiVersion: "batch/v1", items: two.map(withoutKind) }),
     ],
     ["a JobList in YAML", `kind: JobList\napiVersion: batch/v1\n${stringify({ items: two.map(withoutKind) })}`],
+    ["comments between JSON objects", two.map((object) => `# a Job\n${JSON.stringify(object)}\n`).join("")],
     ["comments between items", yamlList(two).replaceAll("\n- ", "\n# next\n\n- ")],
   ])("can contain %s", async (_, text) => {
     const dump = await dumpOf(text);

@@ -5,6 +5,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { Dump } from "../../../../src/cluster/sources/index.ts";
+import { resources } from "../../../../src/library/kube/index.ts";
 import { trials } from "../../../trials.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import {
@@ -68,6 +69,20 @@ describe("an archive", () => {
       const message = expect.stringContaining(`${name}: is skipped, because it is an archive within`) as string;
       expect((await dumpOf(await tar(files))).unread.list()).toMatchObject([{ required: true, message }]);
     }
+  });
+
+  it.each([tar, zip])("may have a file that is compressed with xz (%#)", async (archive) => {
+    const content = readFileSync(join(import.meta.dirname, "fixtures/no-jobs.json.xz"));
+    const dump = await dumpOf(await archive({ "jobs.json.xz": content }));
+    expect([dump.covers(resources.jobs), dump.unread.list()]).toEqual([true, []]);
+  });
+
+  it("is complete without the Insights archives of a must-gather", async () => {
+    const insights = gzipSync(await tar({ "config/pod/shop/gone.json": JSON.stringify(wirePod("gone", job)) }));
+    const files = { ...MUST_GATHER, "must-gather/insights-data/insights-2026-01-02-011500.tar.gz": insights };
+    const expected = await jobs(folderOf(MUST_GATHER));
+    expect(await jobs(fileOf(gzipSync(await tar(files))))).toEqual(expected);
+    expect((await dumpAt(folderOf(files))).kept).toBe(3);
   });
 
   it.each([
