@@ -29,8 +29,8 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
     return { ...report, findings: report.findings.map((finding) => logs.mention(finding)) };
   };
   const cronJobs = ({ selector }: ObjectFilter): CronJobsReport => monitor.current().cronJobs({ selector });
-  const controllers = (query: ControllersQuery): ControllersReport =>
-    withinRole(monitor.current().controllers(query), source.digests.forbiddenTypes());
+  const controllers = ({ limit, namespaces = [] }: ControllersQuery): ControllersReport =>
+    withinRole(monitor.current().controllers({ limit, namespaces }), source.digests.forbiddenTypes());
   return [
     {
       routes: { targets: (): Undated<TargetsReport> => ({ targets: targets() }) },

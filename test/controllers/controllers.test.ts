@@ -92,6 +92,8 @@ describe("a controller", () => {
       finding: { reason: "ChangeNotAcknowledged" },
     });
     expect(await rowOf(sidecar, "external-secrets", "?namespace=bank")).toMatchObject({ finding: null, waiting: 0 });
+    // The sidecar keeps no labels for these objects, so a selector would hide every problem.
+    expect(await rowOf(sidecar, "external-secrets", "?selector=team%3Dshop")).toMatchObject({ status });
     expect((await sidecar.get("metrics", "/metrics")).body).toMatch(
       new RegExp(
         `^stalewatch_controller_finding_since_timestamp_seconds{controller="external-secrets".*severity="${status}"`,
