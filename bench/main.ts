@@ -10,6 +10,7 @@ import { buildRelease } from "../test/side-by-side/history.ts";
 import { type Benchmark, type Comparison, type OtherVersion, RELEASE } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
 import { folderUntilExit } from "./load/built-sidecar.ts";
+import { ownWrites } from "./own-writes.ts";
 import { prometheusCost } from "./prometheus-cost.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
 import { sidecarLoad, sidecarLoadFifth } from "./sidecar-load.ts";
@@ -17,6 +18,7 @@ import { smallCluster } from "./small-cluster.ts";
 
 const benchmarks: readonly Benchmark[] = [
   reconcileTelemetry,
+  ownWrites,
   sidecarLoad,
   sidecarLoadFifth,
   clusterLimits,
