@@ -156,9 +156,9 @@ describeReal("a stale watch without a sidecar", TOOLS, () => {
   });
 
   describe.each(Object.keys(PROGRAMS))("%s", (kind) => {
-    test("heals a frozen stream within 2 minutes, and sends no notification", () => {
+    test("heals a frozen stream within 45 s, or 2 minutes in Go, and sends no notification", () => {
       expect(outcomeOf("frozen", kind)).toMatchObject({ isHealed: true, alerts: [] });
-      expect(outcomeOf("frozen", kind).seenAfter).toBeLessThanOrEqual(120);
+      expect(outcomeOf("frozen", kind).seenAfter).toBeLessThanOrEqual(kind.startsWith("go-") ? 120 : 45);
     });
 
     test("doesn't mistake a stuck API server for lost events", () => {

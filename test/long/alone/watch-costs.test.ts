@@ -26,6 +26,8 @@ const PROGRAMS = {
   "idle-plain": ["--mode=plain", "--idle=200"],
   "idle-default": ["--mode=default", "--idle=200"],
   "idle-relist": ["--mode=relist", "--idle=200"],
+  "idle-client-node": ["--mode=informer", "--idle=200"],
+  "idle-manager": ["--mode=manager", "--idle=200"],
   "large-plain": ["--mode=plain", "--secrets=large"],
   "large-relist": ["--mode=relist", "--secrets=large"],
   "large-manager": ["--mode=manager", "--twin", "--secrets=large", "--audit-every=10m"],
@@ -133,6 +135,10 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
       // The watch cache sends one response. Only an older API server may have to read a quiet type from etcd, in pages.
       const allowed = version === CI_KUBERNETES ? [1] : [1, SECRETS / PAGE_SIZE];
       expect(allowed).toContain(costs.get(name)?.auditRequests);
+    });
+
+    test("a Manager with 200 idle caches sends no more requests than client-node", () => {
+      expect(costs.get("idle-manager")?.requests).toBeLessThanOrEqual(costs.get("idle-client-node")?.requests ?? 0);
     });
 
     test("an idle informer sends at most three requests per quiet period of 70 s", () => {

@@ -22,6 +22,8 @@ const widgets = defineResource({ group, version: "v1", kind: "Widget", resource:
 const scope = { namespace };
 const ofNode = { fieldSelector: "spec.nodeName=node-7" };
 const withLabel = { labelSelector: "app=mine" };
+/** Each has a ConfigMap informer that never gets an event. */
+const idleNamespaces = Array.from({ length: Number(idle) }, (_, index) => `idle-${index}`);
 
 async function runManager(): Promise<void> {
   const again = defineInterval({ name: "Again", type: "wait", duration: "30s" });
@@ -49,7 +51,9 @@ async function runManager(): Promise<void> {
   });
   const leaderElection = { lease: { name: "widget", namespace }, leaseDurationMs: 240_000, renewDeadlineMs: 180_000 };
   await new Manager({
-    controllers: [controller],
+    controllers: idle
+      ? [controller, new Controller("idle", { for: resources.configMaps, namespaces: idleNamespaces, reconcile() {} })]
+      : [controller],
     metricsBindAddress: metrics,
     healthProbeBindAddress: "0",
     auditEvery,
@@ -76,8 +80,12 @@ async function runAdapter(): Promise<void> {
   const start = (): void => void informer.start().catch(console.error);
   informer.on("error", () => setTimeout(start, 5_000));
   if (mode === "informer") start();
+  const core = kubeConfig.makeApiClient(CoreV1Api);
+  for (const one of idleNamespaces) {
+    const listIdle = () => core.listNamespacedConfigMap({ namespace: one });
+    await makeInformer(kubeConfig, `/api/v1/namespaces/${one}/configmaps`, listIdle).start();
+  }
   if (filters) {
-    const core = kubeConfig.makeApiClient(CoreV1Api);
     const listPods = () => core.listPodForAllNamespaces(ofNode);
     const listMaps = () => core.listConfigMapForAllNamespaces(withLabel);
     await makeInformer(kubeConfig, "/api/v1/pods", listPods, undefined, ofNode.fieldSelector).start();
