@@ -33,6 +33,8 @@ type audit struct {
 	// verifiedAt is the start of the last audit without a difference, or nil.
 	verifiedAt   atomic.Pointer[time.Time]
 	isUnverified atomic.Bool
+	// isWanted means that the store has passed one of our own writes without showing it.
+	isWanted atomic.Bool
 
 	// Only the holder of isRunning uses the other fields.
 	reads auditReads
@@ -66,7 +68,7 @@ func newAudit(audited *informer) *audit {
 
 // every is 0 if the informer isn't audited. It's still checked when quiet, by its version and its first object.
 func (a *audit) every() time.Duration {
-	if a.informer.isExempt {
+	if a.informer.isExempt || a.informer.isUnwatchable.Load() {
 		return 0
 	}
 	return a.informer.cluster.auditEvery
@@ -97,6 +99,10 @@ func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
 		a.lists = watched.lists
 		a.wait(waitInterval)
 	}
+	if a.isWanted.Swap(false) {
+		// Unlike a quiet check, this can come with every tick, so even a tiny cache pays for a whole page.
+		a.auditEarly(max(pageSize, int(a.informer.objects.Load())))
+	}
 	switch {
 	case a.informer.progress.awaitsList():
 		return nil
@@ -104,7 +110,7 @@ func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
 		return func(context.Context) { a.noteList(watched.lists) }
 	case a.every() > 0 && !now.Before(a.dueAt):
 		return func(ctx context.Context) { a.run(ctx, isQuiet) }
-	case isQuiet && now.Sub(a.checkedAt) >= quiet:
+	case isQuiet && now.Sub(a.checkedAt) >= quiet && !a.informer.isUnordered.Load():
 		a.checkedAt = now
 		return a.checkQuiet
 	default:
@@ -183,7 +189,8 @@ func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comp
 		return err
 	}
 	watched := parseVersion(before.version)
-	if found.isLatest && found.listVersion < watched {
+	if !stored.isUnordered && found.isLatest && found.listVersion < max(watched, stored.written) {
+		a.informer.overlay.clear()
 		progress.noteCheck(before, true, false, time.Now())
 		return nil
 	}
@@ -286,9 +293,22 @@ func (a *audit) lookAgain(ctx context.Context) error {
 }
 
 func (a *audit) verify() {
-	if found := a.suspicion; !found.isListBehind && !a.informer.progress.isBehind() {
+	if found := a.suspicion; !found.isListBehind && !a.informer.progress.isBehind() && !a.informer.isUnordered.Load() {
 		a.verifiedAt.Store(&found.startedAt)
 	}
+}
+
+// settles returns true once the store deserves more trust than an entry of the overlay that disagrees with it. Until
+// then, it asks for an audit. One that finds a lost event leads to a relist, which ends the entry too.
+func (a *audit) settles(doubtedAt, now moment) bool {
+	if a.every() == 0 || a.isUnverified.Load() {
+		return now-doubtedAt >= doubtHolds
+	}
+	if verified := a.verifiedAt.Load(); verified != nil && verified.Sub(processStart) > doubtedAt {
+		return true
+	}
+	a.isWanted.Store(true)
+	return false
 }
 
 // auditEarly keeps to the same average pace as regular audits, because the API server's count may be only an estimate.

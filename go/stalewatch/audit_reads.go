@@ -30,12 +30,15 @@ type auditReads struct {
 
 // readAll compares every object.
 func (r *auditReads) readAll(ctx context.Context, stored contents, isQuiet bool) (comparison, error) {
+	if stored.isUnordered {
+		return r.read(ctx, stored, listing{from: fromLatest})
+	}
 	if !isQuiet {
 		return r.read(ctx, stored, listing{from: fromWatchCache})
 	}
 	head, isWatchCacheCurrent, err := r.readVersions(ctx, stored)
 	switch {
-	case err != nil || head.listVersion < stored.version:
+	case err != nil || head.listVersion < max(stored.version, stored.written):
 		return head, err
 	case isWatchCacheCurrent || !r.mayReadEtcd():
 		return r.read(ctx, stored, listing{from: fromWatchCache})
@@ -56,7 +59,7 @@ func (r *auditReads) readSample(ctx context.Context, stored contents, isAudited 
 	head, isWatchCacheCurrent, err := r.readVersions(ctx, stored)
 	usesWatchCache := isWatchCacheCurrent && r.hasWatchCache()
 	switch {
-	case err != nil || head.listVersion < stored.version:
+	case err != nil || head.listVersion < max(stored.version, stored.written):
 		return head, err
 	case usesWatchCache && len(stored.objects) <= firstPage:
 		return r.read(ctx, stored, listing{from: fromWatchCache})
@@ -72,7 +75,11 @@ func (r *auditReads) readSample(ctx context.Context, stored contents, isAudited 
 
 // readOne compares one object, as exactly as the API server allows.
 func (r *auditReads) readOne(ctx context.Context, stored contents, key string) (found comparison, err error) {
-	for _, with := range []listing{{from: fromExact, key: key}, {from: fromLatest, key: key}, {from: fromWatchCache}} {
+	attempts := []listing{{from: fromExact, key: key}, {from: fromLatest, key: key}, {from: fromWatchCache}}
+	if stored.isUnordered {
+		attempts = attempts[1:]
+	}
+	for _, with := range attempts {
 		found, err = r.informer.compare(ctx, stored, with)
 		if err == nil || !failureOf(err).refusesListing() {
 			break

@@ -367,13 +367,13 @@ func TestAListThatBreaksOffIsAnError(t *testing.T) {
 	}
 }
 
-func TestAuditsNeedRelistAndCanBeTurnedOff(t *testing.T) {
+func TestAuditsAreOnByDefaultAndCanBeTurnedOff(t *testing.T) {
 	options := manager.Options{}
 	options.Metrics.BindAddress = "0"
 	for expected, all := range map[time.Duration][]Settings{
-		0:                 {{AuditEvery: time.Hour}, {Relist: true, AuditEvery: -1}},
-		defaultAuditEvery: {{Relist: true}},
-		time.Hour:         {{Relist: true, AuditEvery: time.Hour}},
+		0:                 {{AuditEvery: -1}},
+		defaultAuditEvery: {{}},
+		time.Hour:         {{AuditEvery: time.Hour}},
 	} {
 		for _, settings := range all {
 			if created, err := settings.NewManager("settings", serverConfig, options); err != nil || clusterOf(created).auditEvery != expected {
@@ -405,7 +405,7 @@ func startDropping(t *testing.T, drops func(watch.Event) bool, transform toolsca
 		}, example, resync, indexers)
 	}
 	return start(t, setup{
-		limits: polling, timing: auditing, settings: Settings{Relist: true, AuditEvery: 200 * time.Millisecond},
+		limits: polling, timing: auditing, settings: Settings{AuditEvery: 200 * time.Millisecond},
 		existing: []client.Object{configMap("old")},
 		options: func(options *manager.Options) {
 			options.Cache.NewInformer = newInformer
@@ -465,7 +465,7 @@ func TestAuditsFindNothingUnderChurn(t *testing.T) {
 		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: gold}, DefaultTransform: cache.TransformStripManagedFields()}
 	}
 	patient := limits{wait: time.Hour, doubt: time.Hour, check: 200 * time.Millisecond}
-	o := start(t, setup{limits: patient, cache: goldOnly, auditEvery: time.Hour})
+	o := start(t, setup{limits: patient, cache: goldOnly, settings: Settings{AuditEvery: time.Hour}})
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	var changes atomic.Int32

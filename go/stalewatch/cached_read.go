@@ -13,8 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/json"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
@@ -50,15 +48,15 @@ type cachedRead struct {
 	options *client.ListOptions
 }
 
-// affectingWrites returns the informer's missing writes that could change the result.
+// affectingWrites returns the missing writes that could change the result, and that the overlay lacks.
 func (r cachedRead) affectingWrites(from *informer) []*missingWrite {
 	// Selectors are evaluated without the mutex, because an index function is the program's own code.
-	return slices.DeleteFunc(r.candidates(from), func(missing *missingWrite) bool {
-		return r.options != nil && (!r.mayMatchLabels(missing) || !r.mayMatchFields(missing))
+	return slices.DeleteFunc(r.awaited(from), func(missing *missingWrite) bool {
+		return r.options != nil && !r.mayChange(missing)
 	})
 }
 
-func (r cachedRead) candidates(from *informer) []*missingWrite {
+func (r cachedRead) awaited(from *informer) []*missingWrite {
 	from.mu.Lock()
 	defer from.mu.Unlock()
 	var found []*missingWrite
@@ -84,32 +82,53 @@ func appendCertain(to, writes []*missingWrite) []*missingWrite {
 		if !missing.isCertain {
 			break
 		}
-		to = append(to, missing)
+		if !missing.isOverlaid {
+			to = append(to, missing)
+		}
 	}
 	return to
 }
 
-// mayMatchLabels is true if the object matches before or after the write, since it may be entering or leaving.
-func (r cachedRead) mayMatchLabels(missing *missingWrite) bool {
-	selector := r.options.LabelSelector
-	matches := func(object metav1.Object) bool {
-		return object != nil && selector.Matches(labels.Set(object.GetLabels()))
-	}
-	isUnknown := missing.previous == nil && missing.object == nil
-	return selector == nil || isUnknown || matches(missing.previous) || matches(missing.object)
-}
-
-func (r cachedRead) mayMatchFields(missing *missingWrite) bool {
-	if r.options.FieldSelector == nil {
+// mayChange is true if the object matches before or after the write, since it may be entering or leaving.
+func (r cachedRead) mayChange(missing *missingWrite) bool {
+	switch {
+	case missing.previous != nil && r.selects(missing.informer, missing.previous) != noMatch:
+		return true
+	case missing.result != nil:
+		return r.selects(missing.informer, missing.result) != noMatch
+	case missing.object != nil:
+		return r.selectsLabels(missing.object)
+	case missing.previous != nil:
+		// A subresource leaves the labels alone, but may change an indexed field.
+		return !missing.isDeletion && r.selectsLabels(missing.previous)
+	default:
 		return true
 	}
+}
+
+func (r cachedRead) selectsLabels(object metav1.Object) bool {
+	selector := r.options.LabelSelector
+	return selector == nil || selector.Matches(labels.Set(object.GetLabels()))
+}
+
+// selects says whether a List returns the object.
+func (r cachedRead) selects(holder *informer, object *candidate) match {
+	if (r.key.Namespace != "" && r.key.Namespace != object.GetNamespace()) || !r.selectsLabels(object) {
+		return noMatch
+	}
+	result := certainMatch
+	if r.options.FieldSelector == nil {
+		return result
+	}
 	for _, required := range r.options.FieldSelector.Requirements() {
-		values, isKnown := missing.indexValues(required.Field)
-		if isKnown && !slices.Contains(values, required.Value) {
-			return false
+		values, isKnown := object.indexValues(holder, required.Field)
+		if !isKnown {
+			result = possibleMatch
+		} else if !slices.Contains(values, required.Value) {
+			return noMatch
 		}
 	}
-	return true
+	return result
 }
 
 // indexKey names a field that the program has indexed.
@@ -118,79 +137,30 @@ type indexKey struct {
 	field string
 }
 
-// indexedWrite remembers what the program's index functions return for a write, because each List of a busy controller
-// asks again.
-type indexedWrite struct {
+// candidate is an object that isn't in a store's indexes. It remembers what the program's index functions return for
+// it, because each List of a busy controller asks again.
+type candidate struct {
+	client.Object
 	mu     sync.Mutex
 	values map[string][]string
 }
 
-// indexValues returns the values of an indexed field from both before and after the write.
-func (m *missingWrite) indexValues(field string) (values []string, isKnown bool) {
-	m.indexed.mu.Lock()
-	values, isKnown = m.indexed.values[field]
-	m.indexed.mu.Unlock()
-	if isKnown {
+func (c *candidate) indexValues(holder *informer, field string) (values []string, isKnown bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if values, isKnown = c.values[field]; isKnown {
 		return values, true
 	}
-	holder := m.informer
 	extract, isIndexed := holder.cluster.indexes.Load(indexKey{holder.cachedType, field})
 	if !isIndexed {
 		return nil, false
 	}
-	// An index function that blocks the store would block this call too.
-	values, isKnown = readBehind(&holder.storeLock, readLimit, func() []string {
-		return m.extractValues(extract.(client.IndexerFunc))
-	})
-	if isKnown = isKnown && values != nil; isKnown {
-		m.indexed.mu.Lock()
-		defer m.indexed.mu.Unlock()
-		if m.indexed.values == nil {
-			m.indexed.values = map[string][]string{}
-		}
-		m.indexed.values[field] = values
+	// The function may rely on the cache's Transform, which a write that reads wait for hasn't been through.
+	defer func() { _ = recover() }()
+	values = extract.(client.IndexerFunc)(c.Object)
+	if c.values == nil {
+		c.values = map[string][]string{}
 	}
-	return values, isKnown
-}
-
-// extractValues returns nil if it can't tell.
-func (m *missingWrite) extractValues(extract client.IndexerFunc) (values []string) {
-	// The function may rely on the cache's Transform, which the response hasn't been through.
-	defer func() {
-		if recover() != nil {
-			values = nil
-		}
-	}()
-	values = []string{}
-	if previous, isCached := m.previous.(client.Object); isCached {
-		values = append(values, extract(previous)...)
-	}
-	if m.isDeletion {
-		return values
-	}
-	written := m.informer.decodeResponse(m.body)
-	if written == nil {
-		return nil
-	}
-	return append(values, extract(written)...)
-}
-
-// decodeResponse returns nil unless the response has the whole object in the informer's version.
-func (i *informer) decodeResponse(body []byte) client.Object {
-	var kind metav1.PartialObjectMetadata
-	if decode(body, &kind) != nil || kind.GroupVersionKind() != i.cachedType.GroupVersionKind {
-		return nil
-	}
-	if i.cachedType.isMetadata {
-		return &kind
-	}
-	written, _ := i.example.DeepCopyObject().(client.Object)
-	if json.Unmarshal(body, written) == nil {
-		return written
-	}
-	decoded, _, err := serializer.NewCodecFactory(i.cluster.scheme).UniversalDeserializer().Decode(body, nil, nil)
-	if typed, isObject := decoded.(client.Object); err == nil && isObject && !i.cachedType.isUnstructured {
-		return typed
-	}
-	return nil
+	c.values[field] = values
+	return values, true
 }

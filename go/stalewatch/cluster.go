@@ -8,6 +8,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"reflect"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -41,6 +43,10 @@ type cluster struct {
 	// indexes maps each indexKey to its client.IndexerFunc.
 	indexes     sync.Map
 	hasInformer atomic.Bool
+	// seesReads is false if the program has its own type of cache.
+	seesReads atomic.Bool
+	// decoder reads the responses to writes.
+	decoder func() runtime.Decoder
 	// home is the manager's cluster if this one belongs to a further cache, and otherwise nil.
 	home *cluster
 
@@ -66,7 +72,6 @@ type policy struct {
 	limits      limits
 	timing      watchTiming
 	renews      bool
-	relists     bool
 	delaysReads bool
 	// auditEvery is 0 without audits.
 	auditEvery     time.Duration
@@ -94,6 +99,9 @@ func cover(name string, config *rest.Config, options *cache.Options, with policy
 		specialPeriods: specialPeriods(*options),
 		scheme:         cmp.Or(options.Scheme, scheme.Scheme),
 	}
+	covered.decoder = sync.OnceValue(func() runtime.Decoder {
+		return serializer.NewCodecFactory(covered.scheme).UniversalDeserializer()
+	})
 	if options.SyncPeriod != nil {
 		covered.syncPeriod = *options.SyncPeriod
 	}
@@ -161,6 +169,8 @@ type limits struct {
 	wait time.Duration
 	// doubt is for a write that it may never receive.
 	doubt time.Duration
+	// deletion is for a write that reads already show, if the waiting object is being deleted.
+	deletion time.Duration
 	// check is the time between two polls of an informer.
 	check time.Duration
 }
@@ -215,7 +225,8 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		kind := c.typeOf(example)
 		followed := &informer{cluster: c, kind: kind.GroupKind().String(), isExempt: c.exempt[kind.GroupKind()]}
 		followed.cachedType = kind
-		followed.example = example
+		followed.objectType = reflect.TypeOf(example)
+		followed.isOverlaid = timesHandlers
 		followed.isReadLive = c.readLive[kind.GroupKind()]
 		followed.audit = newAudit(followed)
 		followed.syncPeriod = c.withoutJitter(resync)
@@ -235,7 +246,7 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 func (c *cluster) informersFor(written target) []*informer {
 	var found []*informer
 	for _, each := range allInformers.list() {
-		if each.cluster.root() != c.root() || each.isExempt || !each.hasAnswer.Load() {
+		if each.cluster.root() != c.root() || each.isExempt || !each.hasAnswer.Load() || each.isUnordered.Load() {
 			continue
 		}
 		if scope := each.scope.Load(); scope != nil && scope.covers(written) {

@@ -5,7 +5,6 @@ package stalewatch
 import (
 	"context"
 	"reflect"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -16,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// coveredCache shows the package what the program asks of a cache.
+// coveredCache shows the package what the program asks of a cache, and makes its reads include the process's writes.
 type coveredCache struct {
 	cache.Cache
 	cluster *cluster
@@ -37,6 +36,7 @@ func (c *cluster) wrapNewCache(create cache.NewCacheFunc) cache.NewCacheFunc {
 			}
 			return created, err
 		}
+		c.seesReads.Store(true)
 		return &coveredCache{Cache: created, cluster: c}, nil
 	}
 }
@@ -77,32 +77,54 @@ func (c *coveredCache) Get(
 	ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption,
 ) error {
 	c.noteRead(object)
-	if c.mayDelayReads() {
-		c.awaitWrites(ctx, object, cachedRead{key: key})
+	from := c.lagging(ctx, object)
+	if from == nil {
+		return c.Cache.Get(ctx, key, object, options...)
 	}
-	return c.Cache.Get(ctx, key, object, options...)
+	c.awaitWrites(ctx, from, cachedRead{key: key})
+	return c.getOverlaid(ctx, from, key, object, options)
 }
 
 func (c *coveredCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	c.noteRead(list)
-	if c.mayDelayReads() {
-		applied := (&client.ListOptions{}).ApplyOptions(options)
-		c.awaitWrites(ctx, list, cachedRead{key: client.ObjectKey{Namespace: applied.Namespace}, options: applied})
+	from := c.lagging(ctx, list)
+	if from == nil {
+		return c.Cache.List(ctx, list, options...)
 	}
-	return c.Cache.List(ctx, list, options...)
+	applied := (&client.ListOptions{}).ApplyOptions(options)
+	read := cachedRead{key: client.ObjectKey{Namespace: applied.Namespace}, options: applied}
+	c.awaitWrites(ctx, from, read)
+	return c.listOverlaid(ctx, from, read, list, options)
 }
 
-func (c *coveredCache) mayDelayReads() bool {
-	delays := func(each *informer) bool { return each.mayDelayReads(c.cluster) }
-	return c.cluster.delaysReads && slices.ContainsFunc(allInformers.list(), delays)
+// lagging returns the informers that serve the read and lack a write. It's the only cost of a read while none does.
+func (c *coveredCache) lagging(ctx context.Context, into runtime.Object) (found []*informer) {
+	var wanted cachedType
+	for _, each := range allInformers.list() {
+		if each.cluster != c.cluster || (each.overlay.count.Load() == 0 && each.awaitedCount.Load() == 0) {
+			continue
+		}
+		if wanted.Empty() {
+			wanted = c.cluster.typeOf(into)
+		}
+		if each.cachedType == wanted {
+			found = append(found, each)
+		}
+	}
+	if found == nil {
+		return nil
+	}
+	if current := runFrom(ctx); current != nil && current.isMeasureOnly {
+		return nil
+	}
+	return found
 }
 
 // awaitWrites may wait for several informers, one for each namespace of the cache. They share one deadline.
-func (c *coveredCache) awaitWrites(ctx context.Context, into runtime.Object, read cachedRead) {
-	wanted := c.cluster.typeOf(into)
+func (c *coveredCache) awaitWrites(ctx context.Context, from []*informer, read cachedRead) {
 	began := time.Now()
-	for _, each := range allInformers.list() {
-		if each.mayDelayReads(c.cluster) && each.cachedType == wanted {
+	for _, each := range from {
+		if c.cluster.delaysReads && each.awaitedCount.Load() > 0 {
 			each.awaitWrites(ctx, read, began)
 		}
 	}

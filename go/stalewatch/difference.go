@@ -91,17 +91,26 @@ type contents struct {
 	objects map[string]uint64
 	// removed has the keys that have just left it.
 	removed map[string]bool
+	// written is the highest version in the overlay.
+	written uint64
+	// isUnordered means that version and those of all objects are presentVersion.
+	isUnordered bool
 }
 
+// presentVersion stands in for versions that have no order, so that only keys can differ.
+const presentVersion = 1
+
 func (i *informer) contents() (contents, error) {
-	found := contents{removed: map[string]bool{}}
+	found := contents{removed: map[string]bool{}, written: i.overlay.highestVersion(), isUnordered: i.isUnordered.Load()}
 	i.addRemovals(found)
 	// The version comes first, so that each object is at least as new.
 	entry, hasVersion := i.readStore("", readLimit)
 	i.mu.Lock()
 	found.version = i.reached(entry.version)
 	i.mu.Unlock()
-	if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
+	if found.isUnordered {
+		found.version = presentVersion
+	} else if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
 		return found, errNotComparable
 	}
 	items, hasItems := readBehind(&i.storeLock, readLimit, i.shared.GetStore().List)
@@ -110,7 +119,9 @@ func (i *informer) contents() (contents, error) {
 	}
 	found.objects = make(map[string]uint64, len(items))
 	for _, item := range items {
-		if object, ok := item.(metav1.Object); ok {
+		if object, ok := item.(metav1.Object); ok && found.isUnordered {
+			found.objects[keyOf(object)] = presentVersion
+		} else if ok {
 			// A Transform may have removed the object's version.
 			found.objects[keyOf(object)] = cmp.Or(versionOf(object), found.version)
 		}
@@ -148,6 +159,9 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 		i.addRemovals(stored)
 		found.cost += len(page.objects)
 		maps.DeleteFunc(page.objects, func(key string, _ uint64) bool { return !with.includes(key) })
+		if stored.isUnordered {
+			page.keepOnlyKeys()
+		}
 		found.addPage(page, stored, unlisted)
 		if remaining := page.RemainingItemCount; with.firstPage > 0 && !found.isComplete {
 			found.hasOtherCount = remaining != nil && found.cost+int(*remaining) != len(stored.objects)
@@ -157,6 +171,13 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 	}
 	slices.SortFunc(found.differences, lostFirst)
 	return found, nil
+}
+
+func (l *versionList) keepOnlyKeys() {
+	l.ResourceVersion = strconv.Itoa(presentVersion)
+	for key := range l.objects {
+		l.objects[key] = presentVersion
+	}
 }
 
 func lostFirst(one, other difference) int {

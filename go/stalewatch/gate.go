@@ -18,12 +18,13 @@ import (
 )
 
 // Gate delays the reconcile of an object while a cache lacks what an earlier reconcile of that object has written, for
-// at most [Settings.MaxWait]. The object occupies no worker meanwhile.
+// at most [Settings.MaxWait]. The object occupies no worker meanwhile. One that is being deleted waits for at most 5
+// seconds, if its reads show those writes anyway.
 //
 // A Gate belongs to one controller. Make it the controller's Reconciler, and create the controller with [Gate.Options].
 type Gate[request comparable] struct {
 	// MeasureOnly turns the gate off: each reconcile runs, and metrics and traces still show the waits that it would
-	// have had. Its reads don't wait for writes either. Set it before the manager starts.
+	// have had. Its reads return just what the cache has. Set it before the manager starts.
 	MeasureOnly bool
 
 	name       string
@@ -221,6 +222,7 @@ func (g *Gate[request]) finish(
 	retries := begun.retries
 	outcome := outcomeOf(err, ended.hasChanged.Load())
 	g.outcomes.record(span, outcome, err)
+	setCorrectedReads(span, ended.correctedReads.Load())
 	var next *requeue
 	switch {
 	case err == nil && result.RequeueAfter > 0:

@@ -43,8 +43,8 @@ var (
 	live         client.Client
 	spans        = &spanRecorder{}
 	operators    atomic.Int32
-	never        = limits{wait: time.Hour, doubt: time.Hour, check: time.Hour}
-	polling      = limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}
+	never        = limits{wait: time.Hour, doubt: time.Hour, deletion: time.Hour, check: time.Hour}
+	polling      = limits{wait: time.Hour, doubt: time.Hour, deletion: time.Hour, check: 10 * time.Millisecond}
 )
 
 // TestMain needs etcd and kube-apiserver, as envtest does.
@@ -168,8 +168,6 @@ type setup struct {
 	// wrap goes between the package and the network.
 	wrap    func(http.RoundTripper) http.RoundTripper
 	options func(*manager.Options)
-	// auditEvery turns audits on without Relist. Other tests scrape the informers, so it can't be set once they exist.
-	auditEvery time.Duration
 }
 
 func start(t *testing.T, with setup) *operator {
@@ -181,9 +179,6 @@ func start(t *testing.T, with setup) *operator {
 		o.must(client.NewNamespacedClient(live, o.name).Create(context.Background(), object))
 	}
 	o.createManager(with)
-	if with.auditEvery > 0 {
-		clusterOf(o.manager).auditEvery = with.auditEvery
-	}
 	ctx, cancel := context.WithCancel(context.Background())
 	if with.cached == nil {
 		with.cached = []client.Object{&corev1.ConfigMap{}}

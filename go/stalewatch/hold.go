@@ -47,11 +47,17 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 		missing.informer.check(missing.key, 0)
 	}
 
+	_, writes = g.takeBack(req, priority)
+	recheckAfter := g.releaseIfDeleted(req, writes)
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
 	if state == nil || len(state.missing) == 0 || g.MeasureOnly {
 		return highest, false
+	}
+	if recheckAfter > 0 {
+		g.recheckDeletion(req, state, recheckAfter)
 	}
 	ctx, span := g.startSpan(ctx, req, state, currentMoment())
 	defer span.End()
@@ -86,6 +92,10 @@ func (g *Gate[request]) release(req request, resource schema.GroupResource, ende
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
+	// A deletion may have released the write just as it arrived.
+	if state == nil || !slices.Contains(state.missing, ended) {
+		return
+	}
 	state.missing = slices.DeleteFunc(state.missing, func(other *missingWrite) bool { return other == ended })
 	isOfType := func(other *missingWrite) bool { return other.scope.GroupResource() == resource }
 	if wait, isWaiting := state.waits[resource]; isWaiting && !slices.ContainsFunc(state.missing, isOfType) {
@@ -93,6 +103,9 @@ func (g *Gate[request]) release(req request, resource schema.GroupResource, ende
 		histogram := waitSeconds.WithLabelValues(g.name, resource.Group, resource.Resource)
 		observeWithExemplar(histogram, time.Since(wait.since), wait.span.SpanContext())
 		wait.span.End()
+	}
+	if state.recheck != nil && len(state.missing) == 0 {
+		state.recheck.Stop()
 	}
 	if state.previous.is(linkSkip) && len(state.missing) == 0 {
 		state.previous.endedAt = currentMoment()

@@ -3,6 +3,7 @@
 package stalewatch
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,7 +12,6 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
@@ -25,8 +25,10 @@ type informer struct {
 	kind       string
 	isExempt   bool
 	cachedType cachedType
-	// example is an empty object of the type.
-	example runtime.Object
+	// objectType is the pointer type of its objects.
+	objectType reflect.Type
+	// isOverlaid is false for a custom informer, because a response doesn't tell what that will store.
+	isOverlaid bool
 	// isReadLive is nil unless the type is in the client's DisableFor. See cluster.readLive.
 	isReadLive *atomic.Bool
 	syncPeriod time.Duration
@@ -47,19 +49,25 @@ type informer struct {
 	// hasAnswer means that a list or a watch has succeeded. Before that, the informer serves no reads.
 	hasAnswer atomic.Bool
 	// isUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
-	isUnserved   atomic.Bool
-	isStopped    atomic.Bool
-	isSynced     atomic.Bool
-	informerLock foreignLock
-	storeLock    foreignLock
+	isUnserved atomic.Bool
+	// isUnordered means that its versions aren't numbers, as with some aggregated APIs, so only keys can be compared.
+	isUnordered atomic.Bool
+	// isUnwatchable means that its watches get 405, as with PodMetrics. client-go then lists every 30 to 60 seconds.
+	isUnwatchable atomic.Bool
+	isStopped     atomic.Bool
+	isSynced      atomic.Bool
+	informerLock  foreignLock
+	storeLock     foreignLock
 	// objects is the size of the store, counted from its events so that a scrape needn't list it.
 	objects atomic.Int64
-	// missingCount is the number of keys in missing, for reads that don't take the mutex.
-	missingCount atomic.Int32
+	// awaitedCount is the number of missing writes that the overlay lacks, for reads that don't take the mutex.
+	awaitedCount atomic.Int32
 	readDelay    readDelay
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
+	overlay      overlay
+	transform    transform
 	pressure     pressure
 	poller       poller
 	firstList    firstList
@@ -181,6 +189,11 @@ func (i *informer) advance(seen snapshot, now time.Time) []string {
 	for key := range i.overdue {
 		keys = append(keys, key)
 	}
+	for key := range i.overlay.snapshot() {
+		if len(i.missing[key]) == 0 {
+			keys = append(keys, key)
+		}
+	}
 	return keys
 }
 
@@ -220,7 +233,7 @@ func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 	}
 	lacksWrites := len(i.missing)+len(i.overdue) > 0
 	i.mu.Unlock()
-	if lacksWrites {
+	if lacksWrites || i.overlay.count.Load() > 0 {
 		i.check(keyOf(object), versionOf(object))
 	}
 }

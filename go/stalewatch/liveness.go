@@ -33,7 +33,7 @@ func LivenessCheck(mgr manager.Manager, reconcileLimit time.Duration) healthz.Ch
 		mgr.GetLogger().Error(nil, "The liveness check sees nothing: pass the manager that stalewatch.NewManager returned")
 		return healthz.Ping
 	}
-	check := &liveness{cluster: home, reconcileLimit: reconcileLimit}
+	check := &liveness{cluster: home, reconcileLimit: reconcileLimit, elected: mgr.Elected()}
 	return func(*http.Request) error { return check.evaluate(time.Now()) }
 }
 
@@ -42,6 +42,7 @@ func LivenessCheck(mgr manager.Manager, reconcileLimit time.Duration) healthz.Ch
 type liveness struct {
 	cluster        *cluster
 	reconcileLimit time.Duration
+	elected        <-chan struct{}
 	isTesting      atomic.Bool
 
 	mu sync.Mutex
@@ -106,6 +107,8 @@ func (l *liveness) findSymptom(now time.Time) (found symptom, servers map[*clust
 		name := fmt.Sprintf("the %s cache of %s", resourceName(cached.GroupVersionResource), each.cluster.name)
 		switch _, reason := each.evidence(now).decide(); {
 		case reason == "" || reason == reasonBacklog:
+		case reason == reasonBlockedHandler && l.isStandby():
+			// The handler may be sending to a source.Channel, which no controller reads until this replica leads.
 		case reason == reasonSilent:
 			found = symptom{text: name + " is frozen, although a new watch works", frozen: each}
 		case reason != reasonStopped && reason != reasonBlockedHandler:
@@ -121,6 +124,15 @@ func (l *liveness) findSymptom(now time.Time) (found symptom, servers map[*clust
 		found.text = l.findHungController()
 	}
 	return found, servers
+}
+
+func (l *liveness) isStandby() bool {
+	select {
+	case <-l.elected:
+		return false
+	default:
+		return true
+	}
 }
 
 // reconciling is a running gate.

@@ -79,6 +79,21 @@ func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 	}
 }
 
+func TestABlockedHandlerIsNoSymptomOfAStandby(t *testing.T) {
+	check, informers := livenessOfTwo(t, 0, false)
+	defer allInformers.remove(informers[0])
+	defer allInformers.remove(informers[1])
+	elected := make(chan struct{})
+	check.elected = elected
+	informers[0].handlers.longestCall.Store(int64(time.Hour))
+	if err := probeFor(t, check, func() {}); err != nil {
+		t.Error("the standby fails:", err)
+	}
+	if close(elected); probeFor(t, check, func() {}) == nil {
+		t.Error("the leader passes")
+	}
+}
+
 func TestAFailedRequestOfTheProgramStartsTheProofOver(t *testing.T) {
 	for status, fails := range map[int]bool{http.StatusTooManyRequests: false, http.StatusGatewayTimeout: false, http.StatusConflict: true} {
 		check, informers := livenessOfTwo(t, 0, false)
@@ -126,7 +141,9 @@ func livenessOfTwo(t *testing.T, status int32, delivers bool) (*liveness, [2]*in
 	home.lifetime = context.Background()
 	home.timing.tick = time.Millisecond
 	home.timing.settle = patience
-	return &liveness{cluster: home, reconcileLimit: 10 * time.Minute}, informers
+	elected := make(chan struct{})
+	close(elected)
+	return &liveness{cluster: home, reconcileLimit: 10 * time.Minute, elected: elected}, informers
 }
 
 func TestAGateShowsItsLongestReconcileEvenAfterLoggingIt(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 )
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
-// That covers the manager's client, and any client that is built from GetConfig. It starts no informer. Its only
-// requests are two version checks before an informer's first list, and watches that replace a quiet one, in case that
-// is frozen.
+// That covers the manager's client, and any client that is built from GetConfig. Until then, cached reads return the
+// result of the write. It starts no informer. Its only requests are version checks, audits, watches that replace a
+// quiet one in case that is frozen, and a relist once a cache is proven stale.
 //
 // The name is the label "name" of the metrics about caches. That of the first manager also names the program in alerts
 // and dashboards.
@@ -28,28 +28,25 @@ func NewManager(name string, config *rest.Config, options manager.Options) (mana
 	return Settings{}.NewManager(name, config, options)
 }
 
-// Settings change what the gates of a manager wait for, and how its caches heal. The zero value has the defaults.
+// Settings change what the gates of a manager wait for, and how its caches heal. The zero value is the recommended
+// setup.
 type Settings struct {
 	// MaxWait is the longest time for which a write delays the reconciles of its object. After that they run, although
 	// the cache is stale. The default is 5 minutes.
 	MaxWait time.Duration
 	// Exempt has an empty object of each type whose writes are not followed, in any version and form. They delay no
-	// reconcile, and are no evidence of a stale cache. Use it for a type whose cache drops events for a reason that
-	// its requests do not show. Types in the client's DisableFor don't delay reconciles either, and need no entry here.
+	// reconcile, change no read, and are no evidence of a stale cache. Use it for a type whose cache drops events for a
+	// reason that its requests do not show. Types in the client's DisableFor need no entry here.
 	Exempt []client.Object
-	// Relist lets an informer list again when its cache is proven stale: its watch has lost an event, a change has been
-	// missing for 90 seconds, or the API server's version has gone back, as after a restore of etcd. To find such proof,
-	// the package lists the metadata of cached objects. It needs no further permission.
-	Relist bool
-	// AuditEvery is how often Relist compares each cache with the API server, to find events that its watch has lost.
-	// Caches with over 5,000 objects are audited less often. The default is 10 minutes, and a negative value turns audits
-	// off.
+	// AuditEvery is how often each cache is compared with the API server, to find events that its watch has lost. An
+	// audit lists only metadata, and needs no further permission. Caches with over 5,000 objects are audited less often.
+	// The default is 10 minutes, and a negative value turns audits off.
 	AuditEvery time.Duration
 	// DisableWatchRenewal leaves quiet watches alone. By default, the package replaces a watch that has been quiet for
 	// 70 to 90 seconds as soon as a new one works, without a list.
 	DisableWatchRenewal bool
-	// DisableReadWait lets cached reads return at once. By default, a Get or List first waits for the completed writes of
-	// this process that could change its result, for up to 2 seconds per reconcile.
+	// DisableReadWait lets cached reads return at once. By default, a Get or List waits for up to 2 seconds per reconcile
+	// after a write whose response doesn't tell what the cache will hold, such as an eviction.
 	DisableReadWait bool
 }
 
@@ -59,13 +56,15 @@ func (s Settings) NewManager(name string, config *rest.Config, options manager.O
 		return nil, fmt.Errorf("cannot create the manager %q: MaxWait is %v, but must not be negative", name, s.MaxWait)
 	}
 	wait := cmp.Or(s.MaxWait, defaultMaxWait)
-	limits := limits{wait: wait, doubt: min(wait, maxDoubt), check: time.Second}
+	limits := limits{wait: wait, doubt: min(wait, maxDoubt), deletion: maxDeletionWait, check: time.Second}
 	return s.newManager(name, config, options, limits)
 }
 
 const (
 	defaultMaxWait = 5 * time.Minute
 	maxDoubt       = 5 * time.Second
+	// maxDeletionWait is enough for a healthy watch, and short for someone who is waiting for kubectl delete.
+	maxDeletionWait = 5 * time.Second
 	// defaultSyncPeriod is that of controller-runtime.
 	defaultSyncPeriod = 10 * time.Hour
 )
@@ -74,18 +73,15 @@ func (s Settings) newManager(
 	name string, config *rest.Config, options manager.Options, limits limits,
 ) (manager.Manager, error) {
 	chosen := policy{
-		limits:  limits,
-		timing:  defaultTiming,
-		renews:  !s.DisableWatchRenewal,
-		relists: s.Relist,
-		exempt:  map[schema.GroupKind]bool{},
-		logger:  options.Logger,
+		limits: limits,
+		timing: defaultTiming,
+		renews: !s.DisableWatchRenewal,
+		exempt: map[schema.GroupKind]bool{},
+		logger: options.Logger,
 
+		auditEvery:     max(0, cmp.Or(s.AuditEvery, defaultAuditEvery)),
 		delaysReads:    !s.DisableReadWait,
 		firstListLimit: defaultFirstListLimit,
-	}
-	if s.Relist {
-		chosen.auditEvery = max(0, cmp.Or(s.AuditEvery, defaultAuditEvery))
 	}
 	if chosen.logger.GetSink() == nil {
 		chosen.logger = log.Log

@@ -33,6 +33,8 @@ var (
 	readWaits = counter("stalewatch_read_waits_total",
 		"Total waits for the process's own writes before a cached read, by whether the cache caught up, the wait "+
 			"gave up, or there was none because the cache is late.", "controller", "group", "resource", "result")
+	correctedReads = counter("stalewatch_corrected_reads_total",
+		"Total cached reads whose result was corrected with a write that the cache had not yet received.", byType...)
 	unattributedWrites = counter("stalewatch_unattributed_writes_total",
 		"Total writes to a cached type that do not belong to a running reconcile, so no reconcile waits for them.",
 		byType...)
@@ -90,7 +92,7 @@ var (
 	verifiedAt = prometheus.NewDesc("stalewatch_cache_verified_timestamp_seconds",
 		"Unix time at which an audit last found that the cache matched the API server. Absent before that.", byCache, nil)
 	unverified = prometheus.NewDesc("stalewatch_cache_unverified",
-		"1 while the cache differs from the API server in a way that a relist didn't fix, as behind a filter. "+
+		"1 while audits can't vouch for the cache, because a relist didn't fix a difference or versions have no order. "+
 			"Absent without audits.", byCache, nil)
 	cacheObjects = prometheus.NewDesc("stalewatch_cache_objects", "Number of objects in the cache.", byCache, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
@@ -122,7 +124,8 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 var registerMetrics = sync.OnceFunc(func() {
 	packageInfo.WithLabelValues(Version).Set(1)
 	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, readWaits, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
+		skips, waitSeconds, timeouts, readWaits, correctedReads, unattributedWrites, reconciles, conflicts,
+		programInfo, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
 		workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
 		watchRenewals, watchRestarts, listFailures, relists, missedEvents,
@@ -280,7 +283,7 @@ func collectAudits(out chan<- prometheus.Metric) {
 			out <- gaugeValue(verifiedAt, float64(at.UnixMilli())/1000, labels...)
 		}
 		if each.audit.every() > 0 {
-			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load()), labels...)
+			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load() || each.isUnordered.Load()), labels...)
 		}
 	}
 }

@@ -30,7 +30,7 @@ type family struct {
 }
 
 func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
-	o := start(t, setup{existing: []client.Object{configMap("owner")}, settings: Settings{Relist: true}})
+	o := start(t, setup{existing: []client.Object{configMap("owner")}})
 	o.must(o.Create(context.Background(), configMap("unattributed")))
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
@@ -39,6 +39,7 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	o.informer().progress.noteRewound()
 	o.informer().audit.verifiedAt.Store(&time.Time{})
 	o.informer().countRead(nil, readCaughtUp)
+	o.informer().countCorrection(context.Background())
 	text, err := os.ReadFile("testdata/library-metrics.json")
 	o.must(err)
 	var expected map[string]family

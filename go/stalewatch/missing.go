@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // missingWrite is a write that one informer lacks.
@@ -16,9 +17,10 @@ type missingWrite struct {
 	informer *informer
 	scope    *scope
 	since    time.Time
-	// previous is what the store had when the response arrived, or nil.
-	previous metav1.Object
-	indexed  indexedWrite
+	// previous is what the store had when the response arrived, and result is the object in the response. Each is nil if
+	// it's unknown, or if no read waits for the write.
+	previous *candidate
+	result   *candidate
 	// after is a version that the object is known to have had before the write, or 0.
 	after uint64
 	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
@@ -119,13 +121,16 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 	var added []*missingWrite
 	for _, write := range writes {
 		view := i.view(write.key, 0)
+		i.settleOverlay(write.key, view, currentMoment())
 		missing := i.expect(write, before, view.cached)
 		// A write that changes nothing returns an old version, which shows no progress.
 		isProgress := write.version > i.highestWritten && missing.isSelected && missing.isCertain
 		i.highestWritten = max(i.highestWritten, write.version)
 		if len(i.missing[write.key]) > 0 || !missing.isShownBy(view) {
 			i.missing[write.key] = append(i.missing[write.key], missing)
-			i.missingCount.Store(int32(len(i.missing)))
+			if !missing.isOverlaid {
+				i.awaitedCount.Add(1)
+			}
 			added = append(added, missing)
 			continue
 		}
@@ -140,7 +145,7 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 
 // expect works out what the write means for this informer. The caller holds the mutex.
 func (i *informer) expect(write write, before, cached metav1.Object) *missingWrite {
-	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now(), previous: cached}
+	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now()}
 	match := noMatch
 	if write.object != nil {
 		match = missing.scope.matches(write.object)
@@ -162,11 +167,17 @@ func (i *informer) expect(write write, before, cached metav1.Object) *missingWri
 	missing.isSelected = match != noMatch
 	isInDoubt := write.isUnknown || write.mayNotShow || missing.isUnseen || (cached == nil && match == possibleMatch)
 	missing.isCertain = !isInDoubt
-	// Only reads need these, and a stalled cache can be missing minutes' worth of writes.
-	if i.readDelay.isLate() || !i.cluster.delaysReads {
+	// Only waiting reads need the objects, and a stalled cache can be missing minutes' worth of writes.
+	missing.body = nil
+	if write.isOverlaid || i.readDelay.isLate() || !i.cluster.delaysReads {
 		missing.object = nil
-		missing.previous = nil
-		missing.body = nil
+		return missing
+	}
+	if previous, isCached := cached.(client.Object); isCached {
+		missing.previous = &candidate{Object: previous}
+	}
+	if result := i.decodeResponse(write); result != nil {
+		missing.result = &candidate{Object: result}
 	}
 	return missing
 }
@@ -185,10 +196,11 @@ func (i *informer) check(key string, seen uint64) {
 func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if len(i.missing[key]) == 0 && i.overdue[key] == nil {
+	if _, isOverlaid := i.overlay.lookUp(key); !isOverlaid && len(i.missing[key]) == 0 && i.overdue[key] == nil {
 		return nil
 	}
 	view := i.view(key, seen)
+	i.settleOverlay(key, view, now.Sub(processStart))
 	i.checkOverdue(key, view, now)
 	var callbacks []func()
 	var remaining []*missingWrite
@@ -215,6 +227,9 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 		callbacks = append(callbacks, missing.onEnd)
 		missing.onEnd = nil
 		missing.hasEnded = true
+		if !missing.isOverlaid {
+			i.awaitedCount.Add(-1)
+		}
 		if missing.ended != nil {
 			close(missing.ended)
 		}
@@ -222,7 +237,6 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 	i.missing[key] = remaining
 	if len(remaining) == 0 {
 		delete(i.missing, key)
-		i.missingCount.Store(int32(len(i.missing)))
 	}
 	if len(i.missing) == 0 && len(i.overdue) == 0 {
 		i.lateness.caughtUp()

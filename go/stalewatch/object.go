@@ -23,6 +23,8 @@ type object struct {
 	// isHeld means that the request has left the queue without a reconcile. The gate must add it again, with priority.
 	isHeld   bool
 	priority int
+	// recheck is nil until a wait could be shortened by a deletion.
+	recheck *time.Timer
 }
 
 type wait struct {

@@ -119,7 +119,7 @@ func (i *informer) isAtRest() bool {
 	if !i.source.hasWatched.Load() || !i.isSynced.Load() || i.loggedReason != "" || !i.health.isWatching() {
 		return false
 	}
-	if i.progress.isBehind() {
+	if i.progress.isBehind() || i.overlay.count.Load() > 0 {
 		return false
 	}
 	i.mu.Lock()

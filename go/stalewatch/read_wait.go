@@ -12,11 +12,11 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
-// This file makes a cached read wait for the writes that the process has completed.
+// This file makes a cached read wait for a write that the overlay can't show.
 //
-// Suppose that one controller updates a Stage and then marks its Promotion as done, which wakes a second controller.
-// The gate doesn't hold that one back, because it has written nothing itself, yet its cache may still have the old
-// Stage. So each Get and List first looks among the informer's missing writes for those that could change its result.
+// Suppose that a reconcile evicts a Pod and then lists the Pods. The response to an eviction doesn't contain the Pod,
+// so only the watch can tell what has become of it. Each Get and List therefore first looks among such writes for those
+// that could change its result.
 
 // readWaitLimit bounds the waits of one reconcile, or of one read outside a reconcile. A healthy watch takes
 // milliseconds, so a write that is missing for longer also marks its cache as late.
@@ -52,28 +52,20 @@ func (d *readDelay) isLate() bool {
 	return currentMoment() < moment(d.lateUntil.Load())
 }
 
-// mayDelayReads is the only cost of a read while nothing is missing.
-func (i *informer) mayDelayReads(of *cluster) bool {
-	return i.missingCount.Load() > 0 && i.cluster == of
-}
-
 // awaitWrites returns once the store has the writes that could affect the read, or has had its time. The read goes
 // ahead in either case.
 func (i *informer) awaitWrites(ctx context.Context, read cachedRead, readBegan time.Time) {
 	current := runFrom(ctx)
-	if current != nil && current.isMeasureOnly {
-		return
-	}
 	// A goroutine that outlives its reconcile would otherwise use up one budget for good.
 	if current != nil && !current.isRunning() {
 		current = nil
 	}
-	if i.readDelay.isLate() || i.health.lastReason() != "" {
-		i.countRead(current, readCacheLate)
-		return
-	}
 	writes := read.affectingWrites(i)
 	if len(writes) == 0 || (current == nil && isInEventHandler()) {
+		return
+	}
+	if i.readDelay.isLate() || i.health.lastReason() != "" {
+		i.countRead(current, readCacheLate)
 		return
 	}
 	began := time.Now()

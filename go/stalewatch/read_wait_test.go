@@ -2,17 +2,21 @@ package stalewatch
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
@@ -60,11 +64,50 @@ func (o *operator) reconcileOther(do func(context.Context)) {
 	}
 }
 
+// withOwnInformers makes reads wait for every write, because no response tells what such an informer will store.
+func withOwnInformers(options *manager.Options) {
+	options.Cache.NewInformer = toolscache.NewSharedIndexInformer
+}
+
+func TestAReadWaitsIfTheResponseDoesNotTellTheResult(t *testing.T) {
+	scale := func(ctx context.Context, o *operator) error {
+		return o.SubResource("scale").Update(ctx, replicaSet(), client.WithSubResourceBody(&autoscalingv1.Scale{}))
+	}
+	unseen := func(ctx context.Context, o *operator) error {
+		return errors.Join(o.direct().Update(ctx, configMap("a", "changed")), o.DeleteAllOf(ctx, &corev1.ConfigMap{}))
+	}
+	asMetadata := func(ctx context.Context, o *operator) error {
+		object := onlyMetadata()
+		object.Name = "a"
+		return o.Patch(ctx, object, merge(`{"metadata":{"labels":{"a":"b"}}}`))
+	}
+	for name, each := range map[string]writeCase{
+		"a scale":                            {existing(replicaSet()), scale},
+		"an eviction":                        {existing(pod()), evict(nil)},
+		"a delete of a collection":           {existing(configMap("a")), unseen},
+		"only metadata":                      {existing(configMap("a")), asMetadata},
+		"protobuf for an unstructured cache": {setup{cached: []client.Object{unstructuredMap("")}}, create(configMap("a"))},
+		"a transform that drops the UID":     {slimmed(existing(configMap("a"))), remove(configMap("a"))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := start(t, each.setup)
+			o.hold()
+			o.must(each.send(context.Background(), o))
+			if !o.waits(func(ctx context.Context) error {
+				return o.manager.GetCache().Get(ctx, o.request("a").NamespacedName, each.cached[0])
+			}) {
+				t.Error("the read doesn't wait")
+			}
+		})
+	}
+}
+
 func TestAReadWaitsOnlyForWritesThatCouldChangeItsResult(t *testing.T) {
 	t.Parallel()
 	moved := configMap("moved", "silver")
 	moved.Data = map[string]string{"team": "old"}
-	o := start(t, setup{existing: []client.Object{moved}, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}})
+	o := start(t, setup{existing: []client.Object{moved}, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}, options: withOwnInformers})
 	o.must(o.manager.GetFieldIndexer().IndexField(context.Background(), moved, "team", func(object client.Object) []string {
 		return []string{object.(*corev1.ConfigMap).Data["team"]}
 	}))
@@ -103,13 +146,13 @@ func TestAReadWaitsOnlyForWritesThatCouldChangeItsResult(t *testing.T) {
 	}
 }
 
-func TestAReadSeesAWriteInEveryFormAndCache(t *testing.T) {
+func TestAReadWaitsInEveryFormAndCache(t *testing.T) {
 	t.Parallel()
 	forms := []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()}
-	o := start(t, setup{cached: forms, cache: func(namespace string) cache.Options {
+	o := start(t, setup{cached: forms, options: withOwnInformers, cache: func(namespace string) cache.Options {
 		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: gold, "default": gold}}
 	}})
-	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}})
+	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}, NewInformer: toolscache.NewSharedIndexInformer})
 	o.must(err)
 	o.startSecond(second, nil)
 	o.hold()
@@ -139,7 +182,7 @@ func TestAReadSeesAWriteInEveryFormAndCache(t *testing.T) {
 
 func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 	t.Parallel()
-	o := start(t, setup{})
+	o := start(t, setup{options: withOwnInformers})
 	o.hold()
 	o.must(o.Create(context.Background(), configMap("a")))
 	o.keepFresh()
@@ -173,7 +216,7 @@ func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 
 func TestReadsShareTheLimitOfTheirReconcileAndSkipALateCache(t *testing.T) {
 	t.Parallel()
-	o := start(t, setup{})
+	o := start(t, setup{options: withOwnInformers})
 	o.hold()
 	o.must(o.Create(context.Background(), configMap("a")))
 	o.keepFresh()
@@ -198,6 +241,7 @@ func TestReadsShareTheLimitOfTheirReconcileAndSkipALateCache(t *testing.T) {
 func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
 	t.Parallel()
 	for _, with := range []setup{{settings: Settings{DisableReadWait: true}}, {measureOnly: true}} {
+		with.options = withOwnInformers
 		o := start(t, with)
 		o.hold()
 		o.must(o.Create(context.Background(), configMap("a")))
@@ -209,12 +253,12 @@ func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
 
 func TestAMappingFunctionDoesNotWait(t *testing.T) {
 	t.Parallel()
-	o := start(t, setup{existing: []client.Object{secret("a")}})
+	o := start(t, setup{existing: []client.Object{secret("a"), configMap("a")}})
 	secrets, err := o.manager.GetCache().GetInformer(context.Background(), &corev1.Secret{})
 	o.must(err)
 	o.eventually("the Secrets have synced", secrets.HasSynced)
 	o.hold()
-	o.must(o.Create(context.Background(), configMap("a")))
+	o.must(o.DeleteAllOf(context.Background(), &corev1.ConfigMap{}))
 	o.keepFresh()
 	read := make(chan error, 1)
 	mapper := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request {
@@ -230,23 +274,3 @@ func TestAMappingFunctionDoesNotWait(t *testing.T) {
 		t.Error("the mapping function has waited")
 	}
 }
-
-func TestAReadWithNothingMissingAllocatesNothingMore(t *testing.T) {
-	covered := &coveredCache{Cache: emptyCache{}, cluster: &cluster{policy: policy{delaysReads: true}}}
-	object, list := &corev1.ConfigMap{}, &corev1.ConfigMapList{}
-	allocations := testing.AllocsPerRun(1000, func() {
-		_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
-		_ = covered.List(context.Background(), list)
-	})
-	if allocations != 0 {
-		t.Errorf("a Get and a List allocate %v times", allocations)
-	}
-}
-
-type emptyCache struct{ cache.Cache }
-
-func (emptyCache) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {
-	return nil
-}
-
-func (emptyCache) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }

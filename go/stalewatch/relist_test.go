@@ -69,7 +69,7 @@ func TestRelistsNeedProofAndAreBounded(t *testing.T) {
 }
 
 func TestOnlyARewindMakesAQuietCacheListAndForgetItsWrites(t *testing.T) {
-	o, faulty := startFaulty(t, Settings{Relist: true, DisableWatchRenewal: true})
+	o, faulty := startFaulty(t, Settings{DisableWatchRenewal: true})
 	followed := o.informer()
 	lists := faulty.lists.Load()
 	o.eventually("it has checked twice", func() bool { return faulty.checks.Load() >= 2 })

@@ -22,6 +22,8 @@ type run struct {
 	isMeasureOnly bool
 	// readWait is how long its reads have waited so far.
 	readWait atomic.Int64
+	// correctedReads counts those whose result the overlay has changed.
+	correctedReads atomic.Int64
 	// hasChanged means that a write has succeeded, and is not known to have left its object as it was.
 	hasChanged atomic.Bool
 

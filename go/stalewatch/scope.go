@@ -9,11 +9,14 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // target is what the path of a request names.
@@ -89,7 +92,13 @@ func (s *scope) alwaysHolds(key string) bool {
 	return s.labels.Empty() && s.matches(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}) == certainMatch
 }
 
-// match says whether the selectors of an informer let an object in.
+// neverHolds says whether the selectors exclude the object with this key by its name or its namespace.
+func (s *scope) neverHolds(key string) bool {
+	name, _ := toolscache.ParseObjectName(key)
+	return s.matchesFields(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}, nil) == noMatch
+}
+
+// match says whether selectors let an object in.
 type match int
 
 const (
@@ -103,17 +112,44 @@ func (s *scope) matches(object metav1.Object) match {
 	if !s.labels.Matches(labels.Set(object.GetLabels())) {
 		return noMatch
 	}
+	return s.matchesFields(object, nil)
+}
+
+// matchesContent is not certain if the object lacks a selected field. The API server derives some from others.
+func (s *scope) matchesContent(object client.Object) match {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
+	if err != nil {
+		return possibleMatch
+	}
+	return s.matchesFields(object, content)
+}
+
+// matchesFields takes nil for content that is unknown.
+func (s *scope) matchesFields(object metav1.Object, content map[string]any) match {
 	result := certainMatch
 	for _, required := range s.fields.Requirements() {
-		known := fields.Set{"metadata.name": object.GetName(), "metadata.namespace": object.GetNamespace()}
-		if !known.Has(required.Field) {
+		value, isKnown := fieldOf(object, content, required.Field)
+		if !isKnown {
 			result = possibleMatch
-			continue
-		}
-		isEqual := known[required.Field] == required.Value
-		if isEqual == (required.Operator == selection.NotEquals) {
+		} else if isEqual := value == required.Value; isEqual == (required.Operator == selection.NotEquals) {
 			return noMatch
 		}
 	}
 	return result
+}
+
+func fieldOf(object metav1.Object, content map[string]any, field string) (text string, isKnown bool) {
+	switch field {
+	case nameField:
+		return object.GetName(), true
+	case namespaceField:
+		return object.GetNamespace(), true
+	}
+	switch value, _, _ := unstructured.NestedFieldNoCopy(content, strings.Split(field, ".")...); value.(type) {
+	case string, bool, int64:
+		return fmt.Sprint(value), true
+	default:
+		// This one is left out until a Pod is scheduled, and is the usual selector of a node's agent.
+		return "", content != nil && field == "spec.nodeName"
+	}
 }

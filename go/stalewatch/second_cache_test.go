@@ -91,7 +91,7 @@ func TestAnotherClusterHasItsOwnWritesAndAudits(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{
 		cached: []client.Object{&corev1.Secret{}}, limits: polling, timing: auditing,
-		settings: Settings{Relist: true, AuditEvery: time.Second},
+		settings: Settings{AuditEvery: time.Second},
 	})
 	period := time.Hour
 	// These are the cache options that Cluster API's ClusterCache accepts.

@@ -4,6 +4,7 @@ package stalewatch
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"strconv"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
@@ -68,6 +70,7 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 		informer.health.expectStep(reasonUnreachable, time.Now())
 		defer func() { informer.health.expectStep(reasonStopped, time.Now()) }()
 	}
+	requestedAt := currentMoment()
 	page, err := observeCall(ctx, &call{informer: informer}, options, s.next.ListWithContext)
 	if err != nil {
 		failed := failureOf(err)
@@ -77,9 +80,24 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 	}
 	if options.Continue == "" {
 		informer.progress.beginList()
+		informer.overlay.beginList(options, requestedAt)
+		informer.isUnordered.Store(!hasOrderedVersions(page))
 	}
+	informer.overlay.notePage(page)
 	informer.progress.notePage(page, time.Now())
 	return page, nil
+}
+
+// hasOrderedVersions looks at the list and at its first object.
+func hasOrderedVersions(page runtime.Object) bool {
+	list, err := meta.ListAccessor(page)
+	isOrdered := err == nil && parseVersion(list.GetResourceVersion()) > 0
+	_ = meta.EachListItem(page, func(item runtime.Object) error {
+		first, isObject := item.(metav1.Object)
+		isOrdered = isOrdered && isObject && versionOf(first) > 0
+		return io.EOF
+	})
+	return isOrdered
 }
 
 func (s *observedSource) openWatch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {

@@ -132,8 +132,8 @@ func TestSettings(t *testing.T) {
 	options := manager.Options{}
 	options.Metrics.BindAddress = "0"
 	for maxWait, expected := range map[time.Duration]limits{
-		0:           {wait: 5 * time.Minute, doubt: 5 * time.Second, check: time.Second},
-		time.Second: {wait: time.Second, doubt: time.Second, check: time.Second},
+		0:           {wait: 5 * time.Minute, doubt: 5 * time.Second, deletion: 5 * time.Second, check: time.Second},
+		time.Second: {wait: time.Second, doubt: time.Second, deletion: 5 * time.Second, check: time.Second},
 	} {
 		created, err := Settings{MaxWait: maxWait}.NewManager("settings", serverConfig, options)
 		if err != nil || clusterOf(created).limits != expected {

@@ -91,6 +91,10 @@ func (e evidence) decide() (state, reason string) {
 
 func (i *informer) evidence(now time.Time) evidence {
 	found := evidence{cacheLag: i.lag(now), handling: time.Duration(i.handlers.longestCall.Load())}
+	// Without a watch, it's normal for a write to be missing until the next list.
+	if i.isUnwatchable.Load() {
+		found.missing, found.late = 0, 0
+	}
 	i.health.addTo(&found, now)
 	i.progress.addTo(&found, now)
 	if blocked := i.storeLock.blockedFor(now); blocked >= stalledAfter {

@@ -116,6 +116,12 @@ func setRequeue(span trace.Span, interval string, after time.Duration) {
 	)
 }
 
+func setCorrectedReads(span trace.Span, count int64) {
+	if count > 0 && span.IsRecording() {
+		span.SetAttributes(attribute.Int64("stalewatch.corrected_reads", count))
+	}
+}
+
 func setStale(ctx context.Context, scopes []*scope) {
 	var names []string
 	for _, scope := range scopes {

@@ -88,6 +88,8 @@ type recipient struct {
 	*informer
 	// before is what its store had under the name in the URL when the request was sent, or nil.
 	before metav1.Object
+	// flight is nil unless the write can enter its overlay.
+	flight *flight
 }
 
 func (t *transport) send(request *http.Request, written target) (*http.Response, error) {
@@ -100,7 +102,9 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 	}
 	var recipients []recipient
 	for _, informer := range t.cluster.informersFor(written) {
-		recipients = append(recipients, recipient{informer: informer, before: informer.get(written.key())})
+		sent := informer.beginFlight(written)
+		defer informer.overlay.endFlight(sent)
+		recipients = append(recipients, recipient{informer: informer, before: informer.get(written.key()), flight: sent})
 	}
 
 	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
@@ -143,8 +147,13 @@ func announce(run *run, written target, writes []write, recipients []recipient, 
 		if isSuccess && each.scope.Load().Version == written.Version {
 			each.isUnserved.Store(false)
 		}
+		own := writes
+		if len(writes) == 1 && each.overlayWrite(each.flight, writes[0], each.before) {
+			own = slices.Clone(writes)
+			own[0].isOverlaid = true
+		}
 		// The write is still evidence about the watch, even if no reconcile could read its result from this informer.
-		if awaited := each.await(writes, each.before); each.isReadLive == nil || !each.isReadLive.Load() {
+		if awaited := each.await(own, each.before); each.isReadLive == nil || !each.isReadLive.Load() {
 			missing = append(missing, awaited...)
 		}
 	}

@@ -118,7 +118,9 @@ func (w *observedWatch) takeAnswer(ctx context.Context) error {
 	w.events = w.request.events
 	if w.isListing {
 		w.informer.progress.beginList()
+		w.informer.overlay.beginList(w.options, w.request.sentAt.Sub(processStart))
 	}
+	w.informer.isUnwatchable.Store(false)
 	w.expectEvent()
 	return nil
 }
@@ -246,11 +248,16 @@ func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bo
 	if !w.isListing {
 		w.informer.announceEvent(event)
 	}
+	w.informer.overlay.noteEvent(event.Type, object, w.informer.scope.Load(), w.isListing)
 	hasMoved = w.informer.progress.noteEvent(event.Type, w.version, now)
 	isBookmark := event.Type == watch.Bookmark
+	if !isBookmark && parseVersion(w.version) == 0 {
+		w.informer.isUnordered.Store(true)
+	}
 	if isBookmark && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true" {
 		w.isListing = false
 		w.informer.progress.endList(w.version, now)
+		w.informer.overlay.endList(w.version)
 		hasMoved = true
 	} else if isBookmark {
 		w.source.sendsBookmarks.Store(true)
@@ -266,6 +273,14 @@ func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bo
 func (w *observedWatch) noteError(err error) {
 	failed := failureOf(err)
 	if w.isListing && failed.mayRefuseWatchList() {
+		return
+	}
+	if apierrors.IsMethodNotSupported(err) {
+		// The list before this watch has worked, and that is all that the type offers.
+		w.informer.health.noteOpen()
+		if !w.informer.isUnwatchable.Swap(true) {
+			w.informer.logger().Info("Resource type cannot be watched, listing it periodically")
+		}
 		return
 	}
 	if w.isListing && failed.label == labelVersionTooLarge && w.options.ResourceVersion == "" {
@@ -315,7 +330,7 @@ func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
 			return true
 		}
 	}
-	return w.informer.cluster.relists && w.relist(ctx, now)
+	return w.relist(ctx, now)
 }
 
 // giveUpList returns true if it has told client-go to send a plain list. A proxy or an aggregated API may drop the
@@ -340,8 +355,8 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 		return
 	}
 	isQuiet := now.Sub(w.movedAt) >= w.quiet && !now.Before(w.nextRenewalAt)
-	// From these two, a watch would start with all objects.
-	canResume := w.version != "" && w.version != "0" && !w.isExpired()
+	// From an empty version or 0, a watch would start with all objects. Where versions have no order, any watch may.
+	canResume := parseVersion(w.version) > 0 && !w.informer.isUnordered.Load() && !w.isExpired()
 	if isQuiet && canResume {
 		options := w.options
 		options.ResourceVersion = w.version

@@ -66,8 +66,6 @@ func (c *cluster) createCacheSeries(cached *scope) {
 	for _, label := range failureLabels {
 		cached.series(watchRestarts, label, purposeCache)
 		cached.series(listFailures, label, purposeCache)
-		if c.relists {
-			cached.series(listFailures, label, purposeHead)
-		}
+		cached.series(listFailures, label, purposeHead)
 	}
 }

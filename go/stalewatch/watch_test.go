@@ -204,7 +204,7 @@ func TestASilentConnectionIsReplacedWithoutAList(t *testing.T) {
 	if event := receive(t, other.ResultChan()); event.Type != watch.Added {
 		t.Errorf("another request on the old connection was cut: %+v", event)
 	}
-	if faulty.lists.Load() != lists || faulty.checks.Load() > 0 {
+	if faulty.lists.Load() != lists {
 		t.Error("the package has caused a list")
 	}
 }

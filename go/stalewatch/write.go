@@ -32,6 +32,12 @@ type write struct {
 	mayNotShow bool
 	// isUnknown means that the request may or may not have changed something.
 	isUnknown bool
+	// isGone means that the response proves that the object with this uid no longer exists.
+	isGone bool
+	// isProvisional means that object may not be the result, because the write may have removed it.
+	isProvisional bool
+	// isOverlaid means that reads from one informer already show the write.
+	isOverlaid bool
 }
 
 func unknownWrite(written target) []write {
@@ -58,7 +64,7 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 		if !isDelete || decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
 			return unknownWrite(written)
 		}
-		return []write{{key: written.key(), uid: status.Details.UID, shows: isTerminating, isDeletion: true}}
+		return []write{{key: written.key(), uid: status.Details.UID, shows: isTerminating, isDeletion: true, isGone: true}}
 	}
 	// The subresource of an aggregated API may answer with another object, whose version means nothing here.
 	if written.subresource != "" && object.Name != written.name && versionOf(object) > 0 {
@@ -66,6 +72,8 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 	}
 	result := writeOf(object, isDelete)
 	result.body = body
+	result.isGone = result.uid != "" && provesRemoval(object, isDelete)
+	result.isProvisional = result.shows != nil && (!isDelete || !isTerminating(object))
 	// A Scale has the version of its object, but not its labels.
 	if written.subresource == "scale" {
 		result.object = nil
@@ -135,6 +143,15 @@ func graceOf(object metav1.Object) int64 {
 // finalizer.
 func isFinalized(object metav1.Object) bool {
 	return isTerminating(object) && len(object.GetFinalizers()) == 0 && graceOf(object) == 0
+}
+
+// provesRemoval is stricter than isFinalized. A terminating Namespace has no grace period, and stays for as long as its
+// spec has finalizers.
+func provesRemoval(object metav1.Object, isDelete bool) bool {
+	if !isTerminating(object) {
+		return isDelete && len(object.GetFinalizers()) == 0
+	}
+	return isFinalized(object) && object.GetDeletionGracePeriodSeconds() != nil
 }
 
 // isBound is also true for mere metadata, from which no reconcile can read the node.

@@ -14,6 +14,7 @@ const SHARED: readonly string[] = [
   "stalewatch_cache_objects",
   "stalewatch_cache_unverified",
   "stalewatch_read_waits_total",
+  "stalewatch_corrected_reads_total",
   "stalewatch_cache_missing_write_seconds",
   "stalewatch_cache_scope_info",
   "stalewatch_cache_verified_timestamp_seconds",

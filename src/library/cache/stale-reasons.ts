@@ -84,7 +84,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   rewound: {
     cause: "the cache predates an etcd restore",
     step: "Restart the process.",
-    details: "A Manager, informerSource and Go's `Settings.Relist` recover without a restart.",
+    details: "A Manager, informerSource and the Go package recover without a restart.",
   },
   stopped: {
     cause: "its informer has stopped",

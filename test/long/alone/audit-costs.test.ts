@@ -25,7 +25,7 @@ const name = "shop";
 const RUNS_MS = 200_000;
 const PROGRAMS = {
   "go-twin": ["--mode=plain"],
-  "go-audited": ["--mode=relist", "--audit-every=20s"],
+  "go-audited": ["--mode=default", "--audit-every=20s"],
   "node-twin": ["--mode=informer"],
   "node-audited": ["--mode=manager", "--audit-every=20s"],
 };

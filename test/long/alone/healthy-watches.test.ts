@@ -14,10 +14,9 @@ const group = "example.com";
 
 const PROGRAMS = [
   ["plain", "--mode=plain", "--idle=200"],
-  ["renewing", "--mode=default", "--idle=200"],
-  ["relisting", "--mode=relist", "--idle=200"],
-  ["go", "--mode=relist", "--idle=1", "--writes", "--elects"],
-  ["go", "--mode=relist", "--idle=1", "--writes", "--elects"],
+  ["idle", "--mode=default", "--idle=200"],
+  ["go", "--mode=default", "--idle=1", "--writes", "--elects"],
+  ["go", "--mode=default", "--idle=1", "--writes", "--elects"],
   ["manager", "--mode=manager", "--idle=1", "--writes", "--elects"],
   ["manager", "--mode=manager", "--idle=1", "--writes", "--elects"],
   ["source", "--mode=source"],
@@ -86,7 +85,7 @@ describeReal("healthy watches", TOOLS, () => {
           states.map(({ value }) => value[1]),
           JSON.stringify(states),
         )
-        .toEqual(Array(6).fill("1"));
+        .toEqual(Array(5).fill("1"));
       expect(programs.flatMap(({ log }) => log.match(/.*Cache is stale.*/) ?? [])).toEqual([]);
     });
 
@@ -96,11 +95,11 @@ describeReal("healthy watches", TOOLS, () => {
       expect(await monitoring.prometheus.query(`${forced} > 0`)).toEqual([]);
     });
 
-    test.each(["renewing", "relisting"])("the %s program lists no more often than controller-runtime alone", (user) => {
+    test("the Go package lists no more often than controller-runtime alone", () => {
       for (const resource of ["widgets", "configmaps"])
-        expect(lists(user, resource)).toBeLessThanOrEqual(lists("plain", resource));
+        expect(lists("idle", resource)).toBeLessThanOrEqual(lists("plain", resource));
       // Events have no bookmarks, so their version expires, and client-go notices that after a random time.
-      expect(lists(user, "events")).toBeLessThanOrEqual(lists("plain", "events") + 1);
+      expect(lists("idle", "events")).toBeLessThanOrEqual(lists("plain", "events") + 1);
     });
   });
 });

@@ -1,11 +1,16 @@
-// Compares plain controller-runtime, its read-your-writes option and the Go package, and measures what waiting for writes costs.
+// Compares plain controller-runtime, its read-your-writes option and the Go package, and measures their throughput.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DelayingProxy, describeReal, RealCluster, requireTool } from "../../real/harness/index.ts";
 
 type Outcomes = Record<string, { stale: number; blocked: number }>;
+interface Pace {
+  readonly perSecond: number;
+  readonly stale: number;
+}
 
+const PATTERNS = ["list-by-owner", "refetch", "list-all", "own-children", "shared-parent"];
 const SLOW = { timeout: 900_000 };
 
 describeReal("cached reads after a write", ["openssl", "etcd", "kube-apiserver", "read-peer"], () => {
@@ -41,34 +46,45 @@ describeReal("cached reads after a write", ["openssl", "etcd", "kube-apiserver",
     expect(Object.keys(ours ?? {})).toHaveLength(10);
   });
 
-  test("with watches that are 4 s late, the package's reads give up, but its gate holds", SLOW, async () => {
+  test("with watches that are 4 s late, the package still wins every race", SLOW, async () => {
     const [builtin, ours] = await Promise.all(
       ["builtin", "package"].map((mode) => run<Outcomes>(4_000, `--mode=${mode}`)),
     );
     console.log(JSON.stringify({ builtin, package: ours }));
-    expect(ours).toMatchObject({ "next-reconcile": { stale: 0 }, "outside-reconcile": { stale: 10, blocked: 0 } });
+    for (const [race, outcome] of Object.entries(ours ?? {}))
+      expect.soft(outcome, race).toEqual({ stale: 0, blocked: 0 });
   });
 
-  test.for([
-    { delayMs: 0, atLeast: 0.95 },
-    { delayMs: 300, atLeast: 0.9 },
-    { delayMs: 1_500, atLeast: 0.9 },
-    { delayMs: 30_000, atLeast: 0.95 },
-  ])(
-    "the wait keeps $atLeast of the throughput with watches that are $delayMs ms late",
-    SLOW,
-    async ({ delayMs, atLeast }) => {
-      // Both run at once, so that whatever else the machine does affects them alike.
-      const ratioOf = async (...flags: string[]): Promise<number> => {
-        const modes = ["package", "no-wait"].map((mode) =>
-          run<number>(delayMs, "--trial=throughput", `--mode=${mode}`, ...flags),
-        );
-        const [waiting = 0, without = 0] = await Promise.all(modes);
-        return waiting / without;
-      };
-      const ratios = [await ratioOf(), await ratioOf(), await ratioOf()].toSorted((a, b) => a - b);
-      console.log(JSON.stringify({ delayMs, ratios, readingAllWrites: await ratioOf("--reads-all") }));
-      expect(ratios[1]).toBeGreaterThanOrEqual(atLeast);
-    },
-  );
+  /** All three run at once, so that whatever else the machine does affects them alike. */
+  async function compare(pattern: string, workers: number, delayMs: number): Promise<{ ratio: number; stale: number }> {
+    const flags = ["--trial=throughput", `--pattern=${pattern}`, `--workers=${workers}`];
+    const paceOf = (mode: string): Promise<Pace> => run<Pace>(delayMs, `--mode=${mode}`, ...flags);
+    const [plain, builtin, ours] = await Promise.all([paceOf("plain"), paceOf("builtin"), paceOf("package")]);
+    const cellOf = ({ perSecond, stale }: Pace): string =>
+      `${(perSecond / plain.perSecond).toFixed(2)} (${stale} stale)`;
+    const cells = [`plain ${plain.perSecond.toFixed(1)}/s (${plain.stale} stale)`, `builtin ${cellOf(builtin)}`];
+    console.log([pattern, `${workers} workers`, `${delayMs} ms`, ...cells, `package ${cellOf(ours)}`].join(" | "));
+    return { ratio: ours.perSecond / plain.perSecond, stale: ours.stale };
+  }
+
+  describe.each([0, 300, 1_500, 30_000])("with watches that are %d ms late", (delayMs) => {
+    test.for([1, 4])("%d workers keep 0.8 of their throughput, and no read is stale", SLOW, async (workers) => {
+      // More programs at once would only measure the API server.
+      const batches = workers === 1 ? [PATTERNS] : PATTERNS.map((pattern) => [pattern]);
+      for (const batch of batches) {
+        const checks = batch.map(async (pattern) => {
+          const { ratio, stale } = await compare(pattern, workers, delayMs);
+          expect.soft(ratio, pattern).toBeGreaterThanOrEqual(0.8);
+          expect.soft(stale, pattern).toBe(0);
+        });
+        await Promise.all(checks);
+      }
+    });
+
+    // The gate lets each object run once per watch delay, so this throughput is only reported.
+    test("no read is stale if the same objects are always due", SLOW, async () => {
+      const results = await Promise.all([1, 4].map((workers) => compare("same-objects", workers, delayMs)));
+      expect(results.map(({ stale }) => stale)).toEqual([0, 0]);
+    });
+  });
 });

@@ -9,16 +9,15 @@ import { TRAPS } from "./watches/traps.ts";
 const PROGRAMS = {
   "go-twin": ["--mode=plain", "--twin"],
   "go-default": ["--mode=default", "--twin"],
-  "go-relist": ["--mode=relist", "--twin", "--audit-every=1m"],
+  "go-audited": ["--mode=default", "--twin", "--audit-every=1m"],
   "node-twin": ["--mode=alone", "--twin"],
-  // A Manager may always relist, so turning off its audits is the closest it comes to Go's default.
   "node-unaudited": ["--mode=manager", "--twin", "--audit-every=0s"],
   "node-audited": ["--mode=manager", "--twin", "--audit-every=1m"],
 };
 
 const PAIRS = [
   ["go-default", "go-twin"],
-  ["go-relist", "go-twin"],
+  ["go-audited", "go-twin"],
   ["node-unaudited", "node-twin"],
   ["node-audited", "node-twin"],
 ] as const;
@@ -157,12 +156,12 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
   });
 
   // In TypeScript, a function that blocks stops the whole process, with or without the library.
-  test.each(["go-default", "go-relist"])("%s can be scraped while its index function blocks", (kind) => {
+  test.each(["go-default", "go-audited"])("%s can be scraped while its index function blocks", (kind) => {
     expect(outcomeOf("blocked-index", kind)).toMatchObject({ changes: new Map(), failedRequests: 0 });
   });
 
   describe.each([
-    ["go-relist", "go-twin"],
+    ["go-audited", "go-twin"],
     ["node-audited", "node-twin"],
   ])("%s", (kind, kindOfTwin) => {
     test.each(LOST_CHANGES)("logs '%s' by the next audit, although that event was lost", (line) => {

@@ -25,11 +25,10 @@ const group = "example.com";
 const PROGRAMS = {
   "idle-plain": ["--mode=plain", "--idle=200"],
   "idle-default": ["--mode=default", "--idle=200"],
-  "idle-relist": ["--mode=relist", "--idle=200"],
   "idle-client-node": ["--mode=informer", "--idle=200"],
   "idle-manager": ["--mode=manager", "--idle=200"],
   "large-plain": ["--mode=plain", "--secrets=large"],
-  "large-relist": ["--mode=relist", "--secrets=large"],
+  "large-default": ["--mode=default", "--secrets=large"],
   "large-manager": ["--mode=manager", "--twin", "--secrets=large", "--audit-every=10m"],
 };
 
@@ -131,7 +130,7 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
     );
     afterAll(() => stack.disposeAsync());
 
-    test.each(["large-relist", "large-manager"])("%s reads its large cache exactly once", (name) => {
+    test.each(["large-default", "large-manager"])("%s reads its large cache exactly once", (name) => {
       // The watch cache sends one response. Only an older API server may have to read a quiet type from etcd, in pages.
       const allowed = version === CI_KUBERNETES ? [1] : [1, SECRETS / PAGE_SIZE];
       expect(allowed).toContain(costs.get(name)?.auditRequests);
@@ -142,7 +141,7 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
     });
 
     test("an idle informer sends at most three requests per quiet period of 70 s", () => {
-      expect(costs.get("idle-relist")?.requests).toBeLessThanOrEqual((200 * 3 * 60) / 70);
+      expect(costs.get("idle-default")?.requests).toBeLessThanOrEqual((200 * 3 * 60) / 70);
     });
   });
 });

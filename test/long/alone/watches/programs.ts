@@ -65,7 +65,7 @@ export class Program implements AsyncDisposable {
   async start(kubeconfig: string): Promise<void> {
     await this.#daemon?.kill();
     const { cluster, name, group, port, flags } = this.options;
-    const isGo = /plain|default|relist/.test(flags[0] ?? "");
+    const isGo = /plain|default/.test(flags[0] ?? "");
     const file = flags.includes("--twin") ? "twin-operator.ts" : "widget-operator.ts";
     const script = isGo ? [] : [WITH_PACKED_LIBRARY, join(import.meta.dirname, file)];
     this.#daemon = new Daemon({

@@ -2,9 +2,8 @@ import { DelayingProxy, freePort, FreezingProxy, type RealCluster, TcpProxy } fr
 import { CRDS, installWidgets, Program } from "./programs.ts";
 
 export const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  "go-reader": ["--mode=relist"],
-  "go-writer": ["--mode=relist", "--writes"],
-  "go-default": ["--mode=default"],
+  "go-reader": ["--mode=default"],
+  "go-writer": ["--mode=default", "--writes"],
   "manager-reader": ["--mode=manager"],
   "manager-writer": ["--mode=manager", "--writes"],
   source: ["--mode=source"],

@@ -23,7 +23,7 @@ import (
 
 var (
 	trial     = flag.String("trial", "races", "races, throughput or liveness")
-	mode      = flag.String("mode", "package", "plain, builtin for controller-runtime's option, package, or no-wait")
+	mode      = flag.String("mode", "package", "plain, builtin for controller-runtime's option, or package")
 	namespace = flag.String("namespace", "default", "an existing namespace")
 )
 
@@ -42,7 +42,7 @@ func main() {
 }
 
 func usesPackage() bool {
-	return *mode == "package" || *mode == "no-wait"
+	return *mode == "package"
 }
 
 // newManager has a cache of the namespace, unless change says otherwise.
@@ -60,9 +60,8 @@ func newManager(change func(*ctrl.Options)) ctrl.Manager {
 	change(&options)
 	create := ctrl.NewManager
 	if usesPackage() {
-		settings := stalewatch.Settings{Relist: true, DisableReadWait: *mode == "no-wait"}
 		create = func(config *rest.Config, options ctrl.Options) (ctrl.Manager, error) {
-			return settings.NewManager("reader", config, options)
+			return stalewatch.NewManager("reader", config, options)
 		}
 	}
 	mgr, err := create(ctrl.GetConfigOrDie(), options)

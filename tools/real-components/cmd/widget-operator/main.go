@@ -28,7 +28,7 @@ var (
 	group     = flag.String("group", "", "API group of the Widgets")
 	namespace = flag.String("namespace", "", "namespace of the Widgets")
 	metrics   = flag.String("metrics", "0", "address of the metrics")
-	mode      = flag.String("mode", "relist", "plain for controller-runtime alone, default, relist, or kubebuilder")
+	mode      = flag.String("mode", "default", "plain for controller-runtime alone, default, or kubebuilder")
 	writes    = flag.Bool("writes", false, "create a Widget every 30 seconds")
 	elects    = flag.Bool("elects", false, "run for election")
 	audits    = flag.Duration("audit-every", 0, "time between two audits, or 0 for the default")
@@ -138,7 +138,7 @@ func newManager() (ctrl.Manager, error) {
 	if *mode == "plain" {
 		return ctrl.NewManager(ctrl.GetConfigOrDie(), options)
 	}
-	settings := stalewatch.Settings{Relist: *mode == "relist", AuditEvery: *audits}
+	settings := stalewatch.Settings{AuditEvery: *audits}
 	return settings.NewManager("widgets", ctrl.GetConfigOrDie(), options)
 }
 

@@ -1,0 +1,378 @@
+package stalewatch
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes/scheme"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+var storyNames = []string{"a", "b", "c"}
+
+// story plays an API server and an informer one step at a time, so that a seed decides every interleaving. A change
+// passes through the watch, the store and the handler in separate steps, and a response can be slower than all three.
+type story struct {
+	*testing.T
+	random      *rand.Rand
+	followed    *informer
+	reader      *coveredCache
+	losesEvents bool
+
+	// states has the API server's objects at each version.
+	states []map[string]*corev1.ConfigMap
+	// watched is the version that the watch has reached.
+	watched                      int
+	responses, queued, unhandled []func()
+	// floors has, for each name, the oldest version whose state a read may still show.
+	floors map[string]int
+	// awaited has the writes that the overlay has left to a wait.
+	awaited []awaitedWrite
+	steps   []string
+}
+
+type awaitedWrite struct {
+	name    string
+	version int
+}
+
+// storeReader stands in for controller-runtime's cache.
+type storeReader struct {
+	cache.Cache
+	store toolscache.Store
+}
+
+func (r storeReader) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	item, exists, _ := r.store.GetByKey(key.Name)
+	if !exists {
+		return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
+	}
+	item.(*corev1.ConfigMap).DeepCopyInto(into.(*corev1.ConfigMap))
+	return nil
+}
+
+func (r storeReader) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
+	list := into.(*corev1.ConfigMapList)
+	for _, item := range r.store.List() {
+		list.Items = append(list.Items, *item.(*corev1.ConfigMap).DeepCopy())
+	}
+	return nil
+}
+
+// overlaidInformer has listed at version 1, and never runs.
+func overlaidInformer() *informer {
+	registerMetrics()
+	idle := idleInformer()
+	idle.cluster.scheme = scheme.Scheme
+	idle.cluster.decoder = func() runtime.Decoder { return scheme.Codecs.UniversalDeserializer() }
+	idle.cluster.seesReads.Store(true)
+	idle.cachedType = idle.cluster.typeOf(&corev1.ConfigMap{})
+	idle.objectType = reflect.TypeFor[*corev1.ConfigMap]()
+	idle.isOverlaid = true
+	idle.overlay.endList("1")
+	return idle
+}
+
+// send begins a write. Its result takes the response, and says whether reads show it.
+func (i *informer) send(method, name string) func(response runtime.Object) bool {
+	written := target{name: name}
+	sent, before := i.beginFlight(written), i.get(name)
+	return func(response runtime.Object) bool {
+		defer i.overlay.endFlight(sent)
+		body, _ := json.Marshal(response)
+		done := parseWrites(method, written, &metav1.DeleteOptions{}, body)[0]
+		isShown := i.overlayWrite(sent, done, before)
+		i.check(done.key, 0)
+		return isShown
+	}
+}
+
+func (s *story) head() int { return len(s.states) - 1 }
+
+// selected returns what a current cache would hold at the version.
+func (s *story) selected(version int, name string) *corev1.ConfigMap {
+	if object := s.states[version][name]; object != nil && s.followed.scope.Load().matches(object) == certainMatch {
+		return object
+	}
+	return nil
+}
+
+// commit takes nil for a removal.
+func (s *story) commit(name string, object *corev1.ConfigMap) {
+	next := maps.Clone(s.states[s.head()])
+	if next[name] = object; object != nil {
+		object.ResourceVersion = strconv.Itoa(len(s.states))
+	}
+	s.states = append(s.states, next)
+}
+
+// change makes a random write, and returns the response that the API server gives to it.
+func (s *story) change(name string, method string) runtime.Object {
+	object := s.states[s.head()][name].DeepCopy()
+	switch {
+	case method == http.MethodPost:
+		object = configMap(name, "gold")
+		object.TypeMeta = onlyMetadata().TypeMeta
+		object.UID = types.UID(fmt.Sprint("uid-", len(s.states)))
+		fallthrough
+	case method == http.MethodPut && s.random.IntN(5) > 0:
+		object.Labels = configMap(name, []string{"gold", "gold", "silver"}[s.random.IntN(3)]).Labels
+		object.Finalizers = [][]string{nil, {"example.com/guard"}}[s.random.IntN(2)]
+		if isFinalized(object) {
+			s.commit(name, nil)
+		} else {
+			s.commit(name, object)
+		}
+	case method == http.MethodPut, isTerminating(object): // These change nothing.
+	case len(object.Finalizers) > 0:
+		object.DeletionTimestamp, object.DeletionGracePeriodSeconds = &metav1.Time{Time: time.Unix(1, 0)}, new(int64)
+		s.commit(name, object)
+	default:
+		s.commit(name, nil)
+		return &metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status"}, Details: &metav1.StatusDetails{UID: object.UID}}
+	}
+	return object
+}
+
+func (s *story) write(isOwn bool) {
+	name := storyNames[s.random.IntN(len(storyNames))]
+	method, inURL := []string{http.MethodPut, http.MethodPut, http.MethodDelete}[s.random.IntN(3)], name
+	if s.states[s.head()][name] == nil {
+		method, inURL = http.MethodPost, ""
+	}
+	if !isOwn {
+		s.note("other %s %s: %s", method, name, describe(s.change(name, method)))
+		return
+	}
+	complete := s.followed.send(method, inURL)
+	response := s.change(name, method)
+	version := s.head()
+	s.note("own %s %s at %d: %s", method, name, version, describe(response))
+	s.responses = append(s.responses, func() {
+		isShown := complete(response)
+		s.note("response of %s at %d, shown: %v", name, version, isShown)
+		_, isStatus := response.(*metav1.Status)
+		if isShown {
+			s.floors[name] = max(s.floors[name], version)
+		} else if s.awaited = append(s.awaited, awaitedWrite{name, version}); !isStatus && !isFinalized(response.(metav1.Object)) {
+			s.fail("a write with a whole object needs a wait")
+		}
+	})
+}
+
+func (s *story) describeShown(name string) string {
+	object := &corev1.ConfigMap{}
+	if s.reader.Get(context.Background(), client.ObjectKey{Name: name}, object) != nil {
+		return "nothing"
+	}
+	return describe(object)
+}
+
+// watch takes the next change.
+func (s *story) watch() {
+	if s.watched == s.head() {
+		return
+	}
+	s.watched++
+	version := s.watched
+	for _, name := range storyNames {
+		before, after := s.selected(version-1, name), s.selected(version, name)
+		if before == after {
+			continue
+		}
+		if s.losesEvents && s.random.IntN(6) == 0 {
+			s.note("lose %s at %d", name, version)
+			continue
+		}
+		s.note("watch %s at %d", name, version)
+		kind, object := watch.Modified, after
+		if after == nil {
+			kind, object = watch.Deleted, before.DeepCopy()
+			object.ResourceVersion = strconv.Itoa(version)
+		}
+		s.followed.overlay.noteEvent(kind, object, s.followed.scope.Load(), false)
+		s.queued = append(s.queued, func() { s.store(name, version, after, object) })
+	}
+	s.queued = append(s.queued, func() { s.followed.backlog.stored = uint64(version) })
+}
+
+// store puts the object into the store, or removes the last one if that is nil.
+func (s *story) store(name string, version int, object, last *corev1.ConfigMap) {
+	s.note("store %s at %d: %s", name, version, describe(object))
+	// A handler may start a reconcile at once, and no further event would make up for an older read.
+	s.floors[name] = max(s.floors[name], version)
+	if object != nil {
+		s.followed.put(s.T, object)
+		s.unhandled = append(s.unhandled, func() { s.followed.onUpdate(nil, object) })
+	} else if err := s.followed.shared.GetStore().Delete(last); err == nil {
+		s.unhandled = append(s.unhandled, func() { s.followed.onRemoval(last) })
+	}
+}
+
+// relist may get any state from the watch's version on, and so one from before the latest writes.
+func (s *story) relist() {
+	s.watched += s.random.IntN(s.head() - s.watched + 1)
+	version := s.watched
+	s.note("list at %d", version)
+	page := &corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: strconv.Itoa(version)}}
+	for _, name := range storyNames {
+		object := s.selected(version, name)
+		if object != nil {
+			page.Items = append(page.Items, *object)
+		}
+		s.queued = append(s.queued, func() {
+			if last, _ := s.followed.get(name).(*corev1.ConfigMap); object != nil || last != nil {
+				s.store(name, version, object, last)
+			}
+		})
+	}
+	s.queued = append(s.queued, func() { s.followed.backlog.stored = uint64(version) })
+	s.followed.overlay.beginList(metav1.ListOptions{ResourceVersion: "1"}, currentMoment())
+	s.followed.overlay.notePage(page)
+}
+
+func (s *story) poll() {
+	for key := range s.followed.overlay.snapshot() {
+		s.followed.check(key, 0)
+	}
+}
+
+// read requires that each name shows a state of the API server, from no earlier than the last write or read.
+func (s *story) read() {
+	list := &corev1.ConfigMapList{}
+	if err := s.reader.List(context.Background(), list); err != nil {
+		s.Fatal(err)
+	}
+	for _, name := range storyNames {
+		shown, listed := s.describeShown(name), []string{}
+		for _, item := range list.Items {
+			if item.Name == name {
+				listed = append(listed, describe(&item))
+			}
+		}
+		if strings.Join(listed, " and ") != strings.TrimPrefix(shown, "nothing") {
+			s.fail("Get returns %s for %s, but List %v", shown, name, listed)
+		}
+		// A real read would be waiting now.
+		if slices.ContainsFunc(s.awaited, func(each awaitedWrite) bool { return each.name == name && each.version > s.floors[name] }) {
+			continue
+		}
+		version := s.floors[name]
+		for version <= s.head() && describe(s.selected(version, name)) != shown {
+			version++
+		}
+		if version > s.head() {
+			s.fail("%s is %s, which the API server hasn't held since version %d", name, shown, s.floors[name])
+		}
+		s.floors[name] = version
+	}
+}
+
+func describe(object runtime.Object) string {
+	if stored, ok := object.(*corev1.ConfigMap); ok && stored != nil {
+		return fmt.Sprint(stored.UID, "@", stored.ResourceVersion, stored.Labels, stored.Finalizers, isTerminating(stored))
+	}
+	return "nothing"
+}
+
+func (s *story) note(format string, values ...any) {
+	s.steps = append(s.steps, fmt.Sprintf(format, values...))
+}
+
+func (s *story) fail(format string, values ...any) {
+	s.Fatalf("%s\n%s", fmt.Sprintf(format, values...), strings.Join(s.steps, "\n"))
+}
+
+// runOne takes a step out of the slice, if it has any.
+func runOne(steps *[]func(), index int) {
+	if len(*steps) > 0 {
+		step := (*steps)[index%len(*steps)]
+		*steps = slices.Delete(*steps, index%len(*steps), index%len(*steps)+1)
+		step()
+	}
+}
+
+func playStory(t *testing.T, seed uint64) {
+	followed := overlaidInformer()
+	if seed%2 == 0 {
+		followed.scope.Load().labels = labels.Everything()
+	}
+	// Scrapes must leave it alone.
+	followed.poller.isIdle.Store(true)
+	followed.snapshot.Store(&snapshot{isStopped: true})
+	allInformers.add(followed)
+	defer allInformers.remove(followed)
+	s := &story{
+		T: t, random: rand.New(rand.NewPCG(seed, 0)), followed: followed, losesEvents: seed%4 > 1, watched: 1,
+		reader: &coveredCache{Cache: storeReader{store: followed.shared.GetStore()}, cluster: followed.cluster},
+		states: []map[string]*corev1.ConfigMap{{}, {}}, floors: map[string]int{}, steps: []string{fmt.Sprint("seed ", seed)},
+	}
+	actions := []func(){
+		func() { s.write(true) },
+		func() { s.write(false) },
+		func() { runOne(&s.responses, s.random.IntN(10)) },
+		s.watch,
+		func() { runOne(&s.queued, 0) },
+		func() { runOne(&s.unhandled, 0) },
+		s.poll,
+		s.relist,
+	}
+	// Each story has its own pace for each action, so that some have a stalled watch and others slow responses.
+	weighted := slices.Clone(actions)
+	for index, most := range []int{4, 3, 8, 10, 20, 10, 3, 1} {
+		weighted = append(weighted, slices.Repeat(actions[index:index+1], s.random.IntN(most))...)
+	}
+	for range 150 {
+		weighted[s.random.IntN(len(weighted))]()
+		s.read()
+	}
+
+	for len(s.responses) > 0 {
+		runOne(&s.responses, 0)
+	}
+	s.watched = s.head()
+	s.relist()
+	for len(s.queued)+len(s.unhandled) > 0 {
+		runOne(&s.queued, 0)
+		runOne(&s.unhandled, 0)
+	}
+	s.poll()
+	for key := range followed.overlay.snapshot() {
+		followed.endWaits(key, 0, time.Now().Add(goneHolds))
+	}
+	if left := followed.overlay.snapshot(); len(left) > 0 || followed.overlay.bytes != 0 || len(followed.overlay.flights) > 0 {
+		s.fail("the cache has caught up, but the overlay has %+v", left)
+	}
+}
+
+// STALEWATCH_TRIALS=full plays 10,000 stories.
+func TestAReadShowsARealStateFromAfterEveryWriteAndEarlierRead(t *testing.T) {
+	stories := uint64(200)
+	if os.Getenv("STALEWATCH_TRIALS") == "full" {
+		stories = 10_000
+	}
+	for seed := range stories {
+		playStory(t, seed)
+	}
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Both reads take their entries first, and read the cache afterward. The other way around, an event that arrived in
+// between would be in neither. The cache is always asked, so that a read blocks and fails as it usually does.
+
+// getOverlaid takes the informers of the object's type.
+func (c *coveredCache) getOverlaid(
+	ctx context.Context, from []*informer, key client.ObjectKey, into client.Object, options []client.GetOption,
+) error {
+	for _, each := range from {
+		found, exists := each.overlay.lookUp(key.String())
+		if !exists {
+			// The cache ignores the namespace of a cluster-scoped type.
+			found, exists = each.overlay.lookUp(key.Name)
+		}
+		if !exists || reflect.TypeOf(into) != each.objectType {
+			continue
+		}
+		// The caller's object must stay as it is if the result is NotFound.
+		stored := each.newObject()
+		stored.GetObjectKind().SetGroupVersionKind(each.cachedType.GroupVersionKind)
+		if err := c.Cache.Get(ctx, key, stored, options...); apierrors.IsNotFound(err) {
+			stored = nil
+		} else if err != nil {
+			return err
+		}
+		shown := found.resolve(stored)
+		if shown != metav1.Object(stored) {
+			each.countCorrection(ctx)
+		}
+		if shown == nil {
+			// Like the cache, this names the kind instead of the resource.
+			kind := schema.GroupResource{Group: each.cachedType.Group, Resource: each.cachedType.Kind}
+			return apierrors.NewNotFound(kind, key.Name)
+		}
+		if pending, isPending := shown.(*candidate); isPending {
+			stored = each.copyOf(pending)
+		}
+		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(stored).Elem())
+		return nil
+	}
+	return c.Cache.Get(ctx, key, into, options...)
+}
+
+// listOverlaid takes one informer for each namespace of the cache.
+func (c *coveredCache) listOverlaid(
+	ctx context.Context, from []*informer, read cachedRead, into client.ObjectList, options []client.ListOption,
+) error {
+	entries := make([]map[string]entry, len(from))
+	count := 0
+	for index, each := range from {
+		entries[index] = each.overlay.snapshot()
+		count += len(entries[index])
+	}
+	limit := int(read.options.Limit)
+	if limit > 0 {
+		// Each entry may take an object out of the result.
+		options = append(slices.Clip(options), client.Limit(limit+count))
+	}
+	if err := c.Cache.List(ctx, into, options...); err != nil || count == 0 {
+		return err
+	}
+	items, err := meta.ExtractList(into)
+	if err != nil {
+		return err
+	}
+	isCorrected := false
+	for index, each := range from {
+		var isChanged bool
+		items, isChanged = each.correct(items, entries[index], read)
+		isCorrected = isCorrected || isChanged
+	}
+	if isCorrected {
+		from[0].countCorrection(ctx)
+	}
+	if limit > 0 && len(items) > limit {
+		return meta.SetList(into, items[:limit])
+	}
+	if !isCorrected {
+		return nil
+	}
+	return meta.SetList(into, items)
+}
+
+// correct applies the entries to the result of a List, and uses them up.
+func (i *informer) correct(
+	items []runtime.Object, entries map[string]entry, read cachedRead,
+) (corrected []runtime.Object, isChanged bool) {
+	corrected = items[:0]
+	for _, item := range items {
+		listed := item.(metav1.Object)
+		key := keyOf(listed)
+		found, exists := entries[key]
+		delete(entries, key)
+		if !exists || found.resolve(listed) == listed {
+			corrected = append(corrected, item)
+			continue
+		}
+		isChanged = true
+		if shown, isShown := found.resolve(listed).(*candidate); isShown && read.selects(i, shown) != noMatch {
+			corrected = append(corrected, i.copyOf(shown))
+		}
+	}
+	for key, found := range entries {
+		if found.object == nil || read.selects(i, found.object) != certainMatch {
+			continue
+		}
+		// The store may have a newer object, which didn't match or has only just arrived.
+		item, _, _ := i.shared.GetStore().GetByKey(key)
+		stored, _ := item.(client.Object)
+		shown := found.resolve(stored)
+		if shown == nil {
+			continue
+		}
+		selected, isPending := shown.(*candidate)
+		if !isPending {
+			selected = &candidate{Object: stored}
+		}
+		if isPending || read.selects(i, selected) == certainMatch {
+			corrected = append(corrected, i.copyOf(selected))
+			isChanged = true
+		}
+	}
+	return corrected, isChanged
+}
+
+// copyOf copies even with UnsafeDisableDeepCopy, and sets the kind as the cache does.
+func (i *informer) copyOf(original *candidate) client.Object {
+	copied := original.DeepCopyObject().(client.Object)
+	copied.GetObjectKind().SetGroupVersionKind(i.cachedType.GroupVersionKind)
+	return copied
+}
+
+// shownAt returns what a read of the key would, or nil.
+func (i *informer) shownAt(key string) metav1.Object {
+	found, _ := i.overlay.lookUp(key)
+	return found.resolve(i.get(key))
+}
+
+func (i *informer) countCorrection(ctx context.Context) {
+	current := runFrom(ctx)
+	if current != nil {
+		current.correctedReads.Add(1)
+	}
+	cached := i.scope.Load()
+	correctedReads.WithLabelValues(current.controllerName(), cached.Group, cached.Resource).Inc()
+}

@@ -1,0 +1,412 @@
+package stalewatch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+const correctedMetric = "stalewatch_corrected_reads_total"
+
+// names lists from the cache, and marks each terminating object with a dagger.
+func (o *operator) names(ctx context.Context, list client.ObjectList, options ...client.ListOption) string {
+	o.Helper()
+	// With several namespaces, controller-runtime 0.20 appends to what the list already has.
+	o.must(meta.SetList(list, nil))
+	o.must(o.manager.GetCache().List(ctx, list, options...))
+	var names []string
+	o.must(meta.EachListItem(list, func(item runtime.Object) error {
+		object := item.(client.Object)
+		names = append(names, object.GetName()+map[bool]string{true: "†"}[isTerminating(object)])
+		return nil
+	}))
+	slices.Sort(names)
+	return strings.Join(names, " ")
+}
+
+func (o *operator) expectNames(expected string, list client.ObjectList, options ...client.ListOption) {
+	o.Helper()
+	if actual := o.names(context.Background(), list, options...); actual != expected {
+		o.Errorf("a List with %v returns %q, expected %q", options, actual, expected)
+	}
+}
+
+func (o *operator) expectNoWaits() {
+	o.Helper()
+	for _, each := range allInformers.list() {
+		if each.cluster.ofManager() == clusterOf(o.manager) && each.awaitedCount.Load() > 0 {
+			o.Errorf("reads of %+v have to wait", each.cachedType)
+		}
+	}
+}
+
+func (o *operator) expectEmptyOverlay() {
+	o.Helper()
+	o.eventually("the overlay is empty", func() bool { return o.informer().overlay.count.Load() == 0 })
+}
+
+func inTurn(sends ...func(context.Context, *operator) error) func(context.Context, *operator) error {
+	return func(ctx context.Context, o *operator) (err error) {
+		for _, send := range sends {
+			err = errors.Join(err, send(ctx, o))
+		}
+		return err
+	}
+}
+
+func TestAReadShowsAtOnce(t *testing.T) {
+	onNode := func(name string, objects ...client.Object) setup {
+		with := selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", name)}, objects...)
+		with.cached = []client.Object{&corev1.Pod{}}
+		return with
+	}
+	for name, each := range map[string]struct {
+		setup
+		send     func(context.Context, *operator) error
+		expected string
+	}{
+		"a create":                      {setup{}, create(configMap("a")), "a"},
+		"a create in JSON":              {setup{}, create(unstructuredMap("a")), "a"},
+		"no dry run":                    {setup{}, create(configMap("a"), client.DryRunAll), ""},
+		"no dry run of a delete":        {existing(configMap("a")), remove(configMap("a"), client.DryRunAll), "a"},
+		"a delete":                      {existing(configMap("a")), remove(configMap("a")), ""},
+		"a create and its delete":       {setup{}, inTurn(create(configMap("a")), remove(configMap("a"))), ""},
+		"a name that is used again":     {existing(configMap("a")), inTurn(remove(configMap("a")), create(configMap("a"))), "a"},
+		"a terminating object":          {existing(guarded()), remove(configMap("a")), "a†"},
+		"the last finalizer":            {existing(guarded()), inTurn(remove(configMap("a")), patch(`{"metadata":{"finalizers":null}}`)), ""},
+		"a graceful delete":             {existing(scheduledPod()), remove(pod()), "a†"},
+		"a forced delete":               {existing(scheduledPod()), remove(pod(), client.GracePeriodSeconds(0)), ""},
+		"a selected object":             {selecting(gold), inTurn(create(configMap("a", "gold")), create(configMap("b"))), "a"},
+		"a lost label":                  {selecting(gold, configMap("a", "gold")), patch(`{"metadata":{"labels":null}}`), ""},
+		"a gained label":                {selecting(gold, configMap("a")), patch(`{"metadata":{"labels":{"gold":"yes"}}}`), "a"},
+		"a selected field":              {onNode("node"), create(scheduledPod()), "a"},
+		"no other value of a field":     {onNode("other"), create(scheduledPod()), ""},
+		"no Pod without a node":         {onNode("node"), create(pod()), ""},
+		"one of several namespaces":     {setup{cache: inNamespaces("default", "own")}, create(configMap("a")), "a"},
+		"a namespace beside all others": {setup{cache: inNamespaces(cache.AllNamespaces, "own")}, create(configMap("a")), "a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			each.limits = polling
+			o := start(t, each.setup)
+			object, list := client.Object(&corev1.ConfigMap{}), client.ObjectList(&corev1.ConfigMapList{})
+			if len(each.cached) > 0 && strings.HasSuffix(fmt.Sprintf("%T", each.cached[0]), "Pod") {
+				object, list = &corev1.Pod{}, &corev1.PodList{}
+			}
+			o.hold()
+			o.must(each.send(context.Background(), o))
+			o.expectNoWaits()
+			o.expectNames(each.expected, list, client.InNamespace(o.name))
+			err := o.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
+			if isGone := each.expected == ""; apierrors.IsNotFound(err) != isGone || (object.GetName() == "") != isGone {
+				t.Errorf("a Get returns %v and %v", object, err)
+			}
+			o.release()
+			o.eventually("the writes have arrived", func() bool { return o.informer().lag(time.Now()).missing == 0 })
+			o.expectNames(each.expected, list, client.InNamespace(o.name))
+		})
+	}
+}
+
+func TestATerminatingNamespaceIsNotTakenForGone(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{cached: []client.Object{&corev1.Namespace{}}})
+	o.hold()
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}
+	o.must(o.manager.GetClient().Delete(context.Background(), namespace))
+	o.expectNoWaits()
+	o.must(o.manager.GetCache().Get(context.Background(), o.request(o.name).NamespacedName, namespace))
+	if !isTerminating(namespace) {
+		t.Error("it isn't terminating")
+	}
+}
+
+func TestAListAppliesItsOptionsToPendingWrites(t *testing.T) {
+	t.Parallel()
+	inTeam := func(name, team string, labels ...string) *corev1.ConfigMap {
+		object := configMap(name, labels...)
+		object.Data = map[string]string{"team": team}
+		return object
+	}
+	o := start(t, setup{existing: []client.Object{inTeam("moved", "old", "silver"), inTeam("kept", "old"), inTeam("gone", "old")}})
+	ctx := context.Background()
+	o.must(o.manager.GetFieldIndexer().IndexField(ctx, &corev1.ConfigMap{}, "team", func(object client.Object) []string {
+		return []string{object.(*corev1.ConfigMap).Data["team"]}
+	}))
+	o.hold()
+	o.must(errors.Join(o.Update(ctx, inTeam("moved", "new", "gold")), o.Create(ctx, inTeam("added", "new")), o.Delete(ctx, configMap("gone"))))
+	list := &corev1.ConfigMapList{}
+	o.expectNames("added kept moved", list)
+	o.expectNames("moved", list, client.HasLabels{"gold"})
+	o.expectNames("", list, client.HasLabels{"silver"})
+	o.expectNames("added moved", list, client.MatchingFields{"team": "new"})
+	o.expectNames("moved", list, client.MatchingFields{"team": "new"}, client.HasLabels{"gold"})
+	o.expectNames("kept", list, client.MatchingFields{"team": "old"}, client.Limit(1))
+	if o.names(ctx, list, client.Limit(2)); len(list.Items) != 2 {
+		t.Errorf("a limit of 2 gives %d objects", len(list.Items))
+	}
+	if o.List(ctx, list, client.MatchingFields{"unindexed": "a"}) == nil {
+		t.Error("a field without an index is no error")
+	}
+	if stored := o.informer().shared.GetStore().ListKeys(); len(stored) != 3 || slices.Contains(stored, o.name+"/added") {
+		t.Errorf("the store has %v", stored)
+	}
+}
+
+func TestAPendingWriteLooksLikeItsEventInEveryFormAndCache(t *testing.T) {
+	t.Parallel()
+	yes := true
+	marks := func(item any) (any, error) {
+		item.(client.Object).SetAnnotations(map[string]string{"transformed": "yes"})
+		return item, nil
+	}
+	o := start(t, setup{cached: []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()}, cache: selecting(cache.Config{Transform: marks}).cache})
+	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}, DefaultUnsafeDisableDeepCopy: &yes})
+	o.must(err)
+	o.startSecond(second, nil)
+	ctx, key := context.Background(), o.request("a").NamespacedName
+	kind := corev1.SchemeGroupVersion.WithKind("ConfigMapList")
+	readAll := func() (all []runtime.Object) {
+		for _, object := range []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()} {
+			o.must(o.manager.GetCache().Get(ctx, key, object))
+			all = append(all, object.DeepCopyObject())
+			object.GetLabels()["gold"] = "changed by the caller"
+		}
+		for _, list := range []client.ObjectList{&corev1.ConfigMapList{}, &unstructured.UnstructuredList{}, &metav1.PartialObjectMetadataList{}} {
+			list.GetObjectKind().SetGroupVersionKind(kind)
+			o.must(o.manager.GetCache().List(ctx, list))
+			all = append(all, list)
+		}
+		return all
+	}
+	o.hold()
+	written := unstructuredMap("a")
+	written.SetLabels(map[string]string{"gold": "yes"})
+	o.must(o.Create(ctx, written))
+	o.expectNoWaits()
+	for range 2 {
+		object := &corev1.ConfigMap{}
+		if o.must(second.Get(ctx, key, object)); object.Labels["gold"] != "yes" || object.Annotations != nil {
+			t.Errorf("the further cache has %v", object)
+		}
+		object.Labels["gold"] = "changed by the caller"
+	}
+	pending := readAll()
+	o.release()
+	o.eventually("all have arrived", func() bool {
+		return !slices.ContainsFunc(allInformers.list(), func(each *informer) bool {
+			return each.cluster.name == o.name && each.overlay.count.Load() > 0
+		})
+	})
+	for index, arrived := range readAll() {
+		if !reflect.DeepEqual(pending[index], arrived) {
+			t.Errorf("the overlay gives\n%#v, but the cache\n%#v", pending[index], arrived)
+		}
+	}
+}
+
+func TestCorrectedReadsAreCountedAndTraced(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{})
+	o.hold()
+	var span trace.Span
+	o.write(func(ctx context.Context) error {
+		span = trace.SpanFromContext(ctx)
+		err := o.createChild(ctx)
+		o.names(ctx, &corev1.ConfigMapList{})
+		o.names(ctx, &corev1.ConfigMapList{}, client.HasLabels{"other"})
+		return errors.Join(err, o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{}))
+	})
+	o.expectMetric(2, correctedMetric, "configmaps")
+	o.expectMetric(-1, readWaitsMetric)
+	if count := span.(*recordedSpan).value("stalewatch.corrected_reads"); count != "2" {
+		t.Errorf("the span says %q", count)
+	}
+	o.release()
+	o.expectEmptyOverlay()
+}
+
+func TestMeasureOnlyGetsPlainReads(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{measureOnly: true})
+	o.hold()
+	o.write(func(ctx context.Context) error {
+		if err := o.createChild(ctx); err != nil || o.names(ctx, &corev1.ConfigMapList{}) != "" {
+			return errors.Join(errors.New("the read is corrected"), err)
+		}
+		return nil
+	})
+	o.expectNames("child", &corev1.ConfigMapList{})
+}
+
+func TestAReconcileSeesItsWriteAfterTheGateHasGivenUp(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{limits: limits{check: time.Hour}})
+	o.hold()
+	o.write(o.createChild)
+	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+		if names := o.names(ctx, &corev1.ConfigMapList{}); names != "child" {
+			t.Errorf("it sees %q", names)
+		}
+		return reconcile.Result{}, nil
+	})
+	o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", writeMissing)
+}
+
+func TestAStalledCacheDelaysADeletionOnlyBriefly(t *testing.T) {
+	owner := guarded()
+	owner.Name = "owner"
+	for name, each := range map[string]struct {
+		isDeleted, isLate bool
+		limit             time.Duration
+		send              func(context.Context, *operator) error
+		expected          string
+	}{
+		"a live object":           {false, true, 0, create(pod()), "held"},
+		"within the limit":        {true, false, time.Hour, create(pod()), "held"},
+		"at the limit":            {true, false, time.Second, create(pod()), "woken"},
+		"a late cache":            {true, true, time.Hour, create(pod()), "runs"},
+		"a write that reads lack": {true, true, 0, inTurn(create(pod()), evict(nil)), "held"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			with := setup{existing: []client.Object{owner.DeepCopy()}, cached: []client.Object{&corev1.Pod{}, &corev1.ConfigMap{}}, limits: never}
+			with.limits.deletion = each.limit
+			o := start(t, with)
+			o.hold()
+			o.write(func(ctx context.Context) error { return each.send(ctx, o) })
+			if each.isDeleted {
+				o.must(o.Delete(context.Background(), configMap("owner")))
+			}
+			if each.isLate {
+				o.informer().readDelay.noteMissing(time.Hour)
+			}
+			if each.expected != "woken" {
+				o.expectSkip(each.expected == "held")
+			} else if o.isSkipped("owner") {
+				o.expectWake()
+			}
+		})
+	}
+}
+
+func typedVersion(name string, version int) *corev1.ConfigMap {
+	object := withVersion(name, fmt.Sprint(version), "gold")
+	object.TypeMeta = onlyMetadata().TypeMeta
+	object.UID = "uid"
+	return object
+}
+
+func TestBeyondItsBoundsTheOverlayLeavesWritesToAWait(t *testing.T) {
+	for name, fill := range map[string]func(*overlay){
+		"bytes": func(o *overlay) { o.put("large", entry{size: maxOverlayBytes - 200}) },
+		"entries": func(o *overlay) {
+			for index := range maxOverlayEntries - 1 {
+				o.put(fmt.Sprint(index), entry{})
+			}
+		},
+	} {
+		idle := overlaidInformer()
+		fill(&idle.overlay)
+		for index, key := range []string{"a", "b", "a"} {
+			if isShown := idle.send(http.MethodPut, key)(typedVersion(key, 10+index)); isShown != (key == "a") {
+				t.Errorf("%s: write %d is shown: %v", name, index, isShown)
+			}
+		}
+	}
+}
+
+func TestOnlyAListThatProvesARestoreEndsANewerEntry(t *testing.T) {
+	for name, each := range map[string]struct {
+		from, version string
+		isShown       bool
+	}{
+		"an older list":                   {"5", "9", true},
+		"an older consistent list":        {"", "9", false},
+		"a restore with a bumped version": {"5", "1000000", false},
+	} {
+		idle := overlaidInformer()
+		idle.send(http.MethodPut, "a")(typedVersion("a", 10))
+		idle.overlay.beginList(metav1.ListOptions{ResourceVersion: each.from}, currentMoment()+1)
+		idle.overlay.notePage(&corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: each.version}, Items: []corev1.ConfigMap{*typedVersion("a", 5)}})
+		if isShown := idle.shownAt("a") != nil; isShown != each.isShown {
+			t.Errorf("after %s, the write is shown: %v", name, isShown)
+		}
+	}
+}
+
+func TestAHeadBeforeAPendingWriteProvesARestore(t *testing.T) {
+	for head, isRestored := range map[string]bool{"15": true, "20": false} {
+		idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf(head, objects{"a": 5}), nil })
+		idle.overlay.put("b", entry{version: 20})
+		idle.audit.run(context.Background(), true)
+		if idle.progress.isRewound != isRestored || (idle.overlay.count.Load() == 0) != isRestored {
+			t.Errorf("with a head of %s, %d entries are left", head, idle.overlay.count.Load())
+		}
+	}
+}
+
+func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
+	for _, every := range []time.Duration{0, defaultAuditEvery} {
+		idle := overlaidInformer()
+		idle.cluster.auditEvery = every
+		idle.send(http.MethodPost, "")(typedVersion("a", 10))
+		idle.backlog.stored = 11
+		now := time.Now()
+		idle.endWaits("a", 0, now)
+		idle.endWaits("a", 0, now.Add(doubtHolds-time.Second))
+		if idle.shownAt("a") == nil || idle.audit.isWanted.Load() != (every > 0) {
+			t.Fatalf("with audits every %v, it has ended, or hasn't asked for one", every)
+		}
+		idle.endWaits("a", 0, now.Add(doubtHolds))
+		if isShown := idle.shownAt("a") != nil; isShown != (every > 0) {
+			t.Errorf("with audits every %v, it's shown without one: %v", every, isShown)
+		}
+		later := now.Add(time.Second)
+		idle.audit.verifiedAt.Store(&later)
+		if idle.check("a", 0); idle.shownAt("a") != nil {
+			t.Error("it has outlasted a clean audit")
+		}
+	}
+}
+
+func TestAReadWithNothingPendingAllocatesNothingMore(t *testing.T) {
+	o := start(t, setup{})
+	o.write(o.createChild)
+	o.expectEmptyOverlay()
+	covered := &coveredCache{Cache: emptyCache{}, cluster: clusterOf(o.manager)}
+	object, list := &corev1.ConfigMap{}, &corev1.ConfigMapList{}
+	allocations := testing.AllocsPerRun(1000, func() {
+		_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
+		_ = covered.List(context.Background(), list)
+	})
+	if allocations != 0 {
+		t.Errorf("a Get and a List allocate %v times", allocations)
+	}
+}
+
+type emptyCache struct{ cache.Cache }
+
+func (emptyCache) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {
+	return nil
+}
+
+func (emptyCache) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// flight is a write whose response is still to come. The watch can be faster: if someone deletes the object right away,
+// the store lacks it before and after, and the response would bring it back. So a flight collects what it has missed.
+type flight struct {
+	// key is empty for a create, whose name may be generated.
+	key string
+	// entry is the key's from when the request was sent.
+	entry     entry
+	deletions []deletion
+	lists     []*relisting
+}
+
+// beginFlight returns nil if the informer's reads can't be corrected. Otherwise, call endFlight.
+func (i *informer) beginFlight(written target) *flight {
+	if !i.isOverlaid || !i.cluster.seesReads.Load() || (i.isReadLive != nil && i.isReadLive.Load()) {
+		return nil
+	}
+	o := &i.overlay
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.hasListed {
+		return nil
+	}
+	begun := &flight{}
+	if written.name != "" {
+		begun.key = written.key()
+		begun.entry = o.entries[begun.key]
+	}
+	o.flights = append(o.flights, begun)
+	return begun
+}
+
+func (o *overlay) endFlight(ended *flight) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.flights = slices.DeleteFunc(o.flights, func(each *flight) bool { return each == ended })
+}
+
+// overlayWrite returns true if reads show the write from now on, and false if they have to wait for it. before is what
+// the store had when the request was sent, or nil.
+func (i *informer) overlayWrite(sent *flight, done write, before metav1.Object) bool {
+	scope := i.scope.Load()
+	// With several namespaces, the key may belong to another informer.
+	if sent == nil || done.isUnknown || scope.neverHolds(done.key) {
+		return false
+	}
+	if done.isGone {
+		return i.overlayRemoval(sent, done, sent.entry.resolve(before))
+	}
+	if done.object == nil || done.body == nil || done.version == 0 || done.isProvisional {
+		return false
+	}
+	if cached := i.get(done.key); cached != nil && (entry{version: done.version}).isReachedBy(cached) {
+		return versionOf(cached) > 0
+	}
+	result, isKnown := i.resultOf(done, scope)
+	return isKnown && i.overlay.change(sent, done.key, func(e *entry) {
+		if done.version <= e.version {
+			return
+		}
+		e.emptyAt(done.version)
+		if result != nil {
+			e.object, e.size = &candidate{Object: result}, len(done.body)
+		}
+	})
+}
+
+// overlayRemoval also hides the object that reads showed before the request. If that isn't the deleted one, it's a
+// predecessor, and there may be others in between, which only the watch can tell.
+func (i *informer) overlayRemoval(sent *flight, done write, shown metav1.Object) bool {
+	gone := []types.UID{done.uid}
+	isShown := shown != nil && shown.GetUID() != "" && versionOf(shown) > 0
+	if isShown && shown.GetUID() != done.uid {
+		gone = append(gone, shown.GetUID())
+	}
+	isAdded := i.overlay.change(sent, done.key, func(e *entry) {
+		e.gone = slices.Concat(gone, e.gone[:min(len(e.gone), maxGone-len(gone))])
+		if isShown {
+			e.emptyAt(versionOf(shown))
+		}
+	})
+	return isAdded && isShown && len(gone) == 1
+}
+
+// change returns false if the overlay is full.
+func (o *overlay) change(sent *flight, key string, apply func(*entry)) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	earlier, exists := o.entries[key]
+	changed := earlier
+	apply(&changed)
+	if (!exists && len(o.entries) >= maxOverlayEntries) || o.bytes+changed.size-earlier.size > maxOverlayBytes {
+		return false
+	}
+	changed.writtenAt, changed.absentAt, changed.doubtedAt = currentMoment(), 0, 0
+	o.put(key, changed)
+	for _, each := range sent.deletions {
+		if each.key == key {
+			o.applyDeletion(each)
+		}
+	}
+	for _, each := range sent.lists {
+		o.applyList(each, key)
+	}
+	return true
+}
+
+// resultOf returns what the store will hold after the write, which is nil if the selectors don't match.
+func (i *informer) resultOf(done write, selected *scope) (result client.Object, isKnown bool) {
+	matched := selected.matches(done.object)
+	if matched == noMatch {
+		return nil, true
+	}
+	decoded := i.decodeResponse(done)
+	if decoded == nil {
+		return nil, false
+	}
+	if matched == possibleMatch && !i.cachedType.isMetadata {
+		matched = selected.matchesContent(decoded)
+	}
+	if matched != certainMatch {
+		return nil, matched == noMatch
+	}
+	result = i.transform.apply(decoded)
+	return result, result != nil && keyOf(result) == done.key && versionOf(result) == done.version
+}
+
+// decodeResponse returns nil unless the response has the whole object as the informer would receive it.
+func (i *informer) decodeResponse(done write) client.Object {
+	partial, hasObject := done.object.(*metav1.PartialObjectMetadata)
+	if !hasObject || done.body == nil {
+		return nil
+	}
+	kind, wanted := partial.GroupVersionKind(), i.cachedType.GroupVersionKind
+	if i.cachedType.isMetadata {
+		// Metadata is the same in every API version.
+		onlyMetadata := schema.GroupKind{Group: metav1.GroupName, Kind: "PartialObjectMetadata"}
+		if kind.GroupKind() != wanted.GroupKind() && kind.GroupKind() != onlyMetadata {
+			return nil
+		}
+		decoded := partial.DeepCopy()
+		decoded.SetGroupVersionKind(wanted)
+		return decoded
+	}
+	// Converting protobuf to an unstructured object would lose the fields that the program's types don't know yet.
+	if kind != wanted || (i.cachedType.isUnstructured && done.body[0] != '{') {
+		return nil
+	}
+	into := i.newObject()
+	if decoded, _, err := i.cluster.decoder().Decode(done.body, nil, into); err != nil || decoded != into {
+		return nil
+	}
+	return into
+}
+
+func (i *informer) newObject() client.Object {
+	return reflect.New(i.objectType.Elem()).Interface().(client.Object)
+}
+
+// transform is the cache's Transform. client-go never calls it concurrently for one informer, so neither do we.
+type transform struct {
+	lock foreignLock
+	mu   sync.Mutex
+	// change is set before the informer starts, and may be nil.
+	change toolscache.TransformFunc
+}
+
+// SetTransform is how controller-runtime passes on the Transform that its options select for this informer.
+func (t *timedInformer[options]) SetTransform(change toolscache.TransformFunc) error {
+	own := &t.handlers.informer.transform
+	var shared toolscache.TransformFunc
+	if change != nil {
+		shared = func(item any) (any, error) {
+			own.mu.Lock()
+			defer own.mu.Unlock()
+			return change(item)
+		}
+	}
+	err := t.SharedIndexInformer.SetTransform(shared)
+	if err == nil {
+		own.change = shared
+	}
+	return err
+}
+
+// apply returns nil if the Transform fails, blocks, or returns another type.
+func (t *transform) apply(object client.Object) client.Object {
+	if t.change == nil {
+		return object
+	}
+	result, _ := readBehind(&t.lock, readLimit, func() client.Object {
+		// The informer is about to meet the same panic, and reports it.
+		defer func() { _ = recover() }()
+		if changed, err := t.change(object); err == nil && reflect.TypeOf(changed) == reflect.TypeOf(object) {
+			return changed.(client.Object)
+		}
+		return nil
+	})
+	return result
+}
