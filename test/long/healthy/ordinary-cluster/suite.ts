@@ -6,6 +6,7 @@ import {
   type Json,
   kubernetesMinor,
   pause,
+  stalewatch,
   type Tool,
   usageOf,
 } from "../../../real/harness/index.ts";
@@ -79,6 +80,14 @@ export function describeOrdinaryCluster(plan: Plan): void {
       );
     }, SETUP_MS);
     afterAll(() => scene?.[Symbol.asyncDispose]());
+
+    test.each(["jobs", "cronjobs", "controllers"])("%s says that it is fine, without the sidecar", async (command) => {
+      const kubeconfig = `--kubeconfig=${scene.cluster.kubeconfig()}`;
+      const { code, stdout } = await stalewatch(command, kubeconfig, "--exit-code", "-o=json");
+      const { conclusion, unknowns } = JSON.parse(stdout);
+      progress(`${command}: ${conclusion} ${unknowns.join("; ")}`);
+      expect({ code, conclusion, unknowns }).toEqual({ code: 0, conclusion: "fine", unknowns: [] });
+    });
 
     describeIdle(() => scene, plan.idleSeconds);
 
