@@ -44,7 +44,10 @@ export function isUnreadLog(why: NoLog): boolean {
 }
 
 /** A name must not get an all-clear if none of its types was checked, even if its process runs. */
-export function unreadByName({ checked, unread }: ControllersReport, name: string): readonly Unread[] {
+export function unreadByName(report: ControllersReport, name: string): readonly Unread[] {
+  const { controllers, checked, unchecked, unread } = report;
+  // A name that matches nothing gets an error of its own.
+  if (controllers.length + unchecked.length === 0) return [];
   if (checked.length > 0 || unread.some(({ required }) => required)) return [];
   return [gap("its objects", `no type of ${name} could be checked`)];
 }

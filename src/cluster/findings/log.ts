@@ -41,7 +41,7 @@ export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
   NotKept: "the sidecar did not keep it, so use kubectl logs",
   NotInDump: "the dump does not contain it",
   Forbidden: "reading it requires permission to get pods/log",
-  Unavailable: "the kubelet did not send it in time",
+  Unavailable: "the kubelet did not send it",
   Skipped: "too many other logs had to be read first",
   Excluded: "the sidecar does not read logs in its namespace",
 };

@@ -35,7 +35,7 @@ async function rowWith(logTimeoutMs: number | undefined): Promise<ControllerView
 it("a slow log leaves the row of a command as it is without the log", async () => {
   const without = await rowWith(undefined);
   expect(without).toMatchObject({ status: "ok", finding: null });
-  const said = "Its log was not checked: the kubelet did not send it in time";
+  const said = "Its log was not checked: the kubelet did not send it";
   const evidence = expect.arrayContaining([...(without?.evidence ?? []), said]);
   expect(await rowWith(60_000)).toEqual({ ...without, noLog: "Unavailable", evidence });
 });

@@ -66,7 +66,7 @@ describe("the failing runs of a CronJob", () => {
     const decider = new AlertDecider({
       workloads: findings.workloads,
       findJob: () => null,
-      installedMs: 0,
+      installedAt: () => 0,
       sinceMsOf: () => createdMs,
     });
     const alerts = decider.decide(findings.list(undefined), at(120)).filter(({ coveredBy }) => coveredBy === "");
@@ -79,7 +79,7 @@ describe("the failing runs of a CronJob", () => {
     const decider = new AlertDecider({
       workloads: findings.workloads,
       findJob: () => null,
-      installedMs: 0,
+      installedAt: () => 0,
       sinceMsOf: () => createdMs,
     });
     const causedBy = { ...base.object, check: "image-pull" } as const;

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
+import { concluded } from "../../../../src/library/base/index.ts";
+import { controllersEvidence } from "../../../../src/reports/index.ts";
 import type { ControllersReport } from "../../../../src/controllers/index.ts";
 import type { Profile } from "../../../../src/cluster/profiles/index.ts";
 import { resources } from "../../../../src/library/kube/index.ts";
@@ -89,7 +91,10 @@ describe("the controllers in a recording", () => {
       }
     });
     expect(live.map(widgetIn)).toEqual(["pending", "ok", "ok", "ok", "pending", "critical", "ok"]);
-    for (const expected of live) expect(await reportAt(path, Date.parse(expected.at))).toEqual(expected);
+    for (const expected of live) {
+      const report = await reportAt(path, Date.parse(expected.at));
+      expect(concluded(report, controllersEvidence(report))).toEqual(expected);
+    }
 
     const { out } = await stalewatch("replay", path);
     expect(out).toMatch(/Controllers:\n.*\n.* widget +raised +critical +no-answer .*\n.* widget +cleared /);
