@@ -193,7 +193,8 @@ function extend(
   more: Record<string, FieldSpec>,
   messagesByName: Record<string, Shape<unknown>> = {},
 ): Shape<unknown> {
-  const known = base.fields.map((field) => {
+  const sent = base.fields.filter(({ summary }) => !summary);
+  const known = sent.map((field) => {
     const replaced = messagesByName[field.name];
     return replaced ? { ...field, shape: replaced } : field;
   });

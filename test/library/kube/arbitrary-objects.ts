@@ -18,7 +18,8 @@ function iso(at: number): string {
 
 /** Generates objects of this shape, as the API server may store them: each field may be missing or zero. */
 export function arbitraryOf(shape: Shape<unknown>): fc.Arbitrary<Json> {
-  const fields = Object.fromEntries(shape.fields.map((field) => [field.name, arbitraryField(field)]));
+  const sent = shape.fields.filter(({ summary }) => !summary);
+  const fields = Object.fromEntries(sent.map((field) => [field.name, arbitraryField(field)]));
   return fc.record(fields, { requiredKeys: [] });
 }
 

@@ -69,6 +69,9 @@ describe("controllerOf", () => {
   });
 });
 
+/** A summary is one number, whatever it was computed from. */
+const withoutSummarized = (_: string, value: { summary?: object }): unknown => (value?.summary ? undefined : value);
+
 describe("built-in shapes", () => {
   it.each(Object.entries(resources).filter(([, { protobuf }]) => protobuf))(
     "%s uses each field number once",
@@ -80,7 +83,10 @@ describe("built-in shapes", () => {
   );
 
   it("never keep large or sensitive fields", () => {
-    const text = JSON.stringify(Object.values(resources).map(({ shape }) => shape));
+    const text = JSON.stringify(
+      Object.values(resources).map(({ shape }) => shape),
+      withoutSummarized,
+    );
     for (const name of ["managedFields", "env", "command", "args", "secret", "configMap", "csi"]) {
       expect(text).not.toContain(`"name":"${name}"`);
     }

@@ -45,6 +45,7 @@ function pickFields({ fields }: Shape<unknown>, json: unknown, listener: FieldLi
     else if (field.type !== "string" && isEllipsis(value)) listener.onEllipsis();
     else kept[field.name] = pickField(field, value, listener);
   }
+  for (const { name, summary } of fields) if (summary) kept[name] ??= summary.of(json[summary.from]);
   return kept;
 }
 
@@ -66,7 +67,7 @@ function isEllipsis(value: unknown): boolean {
 function pickField(field: Field, value: unknown, listener: FieldListener): unknown {
   const { shape } = field;
   if (field.type === "time" || field.type === "microTime") return pickTime(field.name, value, listener);
-  if (!shape) return value;
+  if (!shape || field.summary) return value;
   if (!field.repeated) return pickFields(shape, value, listener);
   return Array.isArray(value) ? value.map((item: unknown) => pickFields(shape, item, listener)) : value;
 }

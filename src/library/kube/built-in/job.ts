@@ -19,6 +19,7 @@ import {
   struct,
   time,
 } from "../shape.ts";
+import { inputHash } from "./job-input.ts";
 
 /** Label of pods with the name of their Job: https://kubernetes.io/docs/reference/labels-annotations-taints/#batchkubernetesio-job-name */
 export const JOB_NAME_LABEL = "batch.kubernetes.io/job-name";
@@ -48,6 +49,8 @@ export interface JobSpec {
   manualSelector?: boolean;
   /** Lacks the labels with the UID of a Job, so it is absent unless `manualSelector` is set. */
   selector?: LabelSelector;
+  /** Not a field of the API: a 12-bit hash of the pod template's commands, arguments, literal environment and node selection. */
+  inputHash?: number;
 }
 
 interface SuccessRule {
@@ -119,6 +122,7 @@ export const jobShape: Shape<Job> = shape<Job>({
       successPolicy: message(16, shape<{ rules?: SuccessRule[] }>({ rules: messages(1, successRuleShape) })),
       manualSelector: bool(5),
       selector: struct(4, selectorShape),
+      inputHash: inputHash(6),
     }),
   ),
   status: required(

@@ -29,7 +29,8 @@ export class JsonReader {
     let hash = 0;
     for (let slot = 0; slot < fields.length; slot += 1) {
       const field = fields[slot] as PlannedField;
-      const value = raw[field.name];
+      // A recording has the summary itself.
+      const value = raw[field.name] ?? field.summary?.of(raw[field.summary.from]);
       if (value === undefined || value === null) {
         if (field.required) values[base + slot] = field.empty;
         continue;
@@ -49,7 +50,7 @@ export class JsonReader {
       case "bool":
         return this.#boolean(field, value) || (field.pointer ? false : undefined);
       case "message":
-        return this.#nested(field, value, top);
+        return field.summary ? this.#integer(field, value) : this.#nested(field, value, top);
       case "map":
         return this.#map(field, value, top);
       case "strings":

@@ -33,6 +33,7 @@ export interface PlannedField {
   readonly drop: readonly string[];
   readonly hasQuantities: boolean;
   readonly inlined: number | undefined;
+  readonly summary: Field["summary"];
   /** Statistics for strings, lists and maps in this field. */
   readonly sharing: Sharing;
 }
@@ -59,12 +60,12 @@ function compile(shape: Shape<unknown>, isShared: boolean): Plan {
 }
 
 function planField(field: Field, slot: number, isParentShared: boolean): PlannedField {
-  const { name, pointer, required = false, drop = [], hasQuantities = false, inlined } = field;
+  const { name, pointer, required = false, drop = [], hasQuantities = false, inlined, summary } = field;
   const plan = field.shape ? compile(field.shape, isParentShared || name !== "metadata") : EMPTY_PLAN;
   const empty = field.shape ? EMPTY : "";
   const kind = kindOf(field);
   const sharing = new Sharing();
-  return { name, slot, kind, pointer, required, empty, plan, drop, hasQuantities, inlined, sharing };
+  return { name, slot, kind, pointer, required, empty, plan, drop, hasQuantities, inlined, summary, sharing };
 }
 
 function kindOf(field: Field): PlannedField["kind"] {

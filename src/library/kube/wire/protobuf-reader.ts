@@ -173,8 +173,9 @@ export class ProtobufReader {
     }
   }
 
-  #nested(field: PlannedField, tag: number, end: number, top: number): object | undefined {
+  #nested(field: PlannedField, tag: number, end: number, top: number): object | number | undefined {
     const message = this.#message(field.plan, this.#cursor.open(tag, end), top);
+    if (field.summary) return field.summary.of(message);
     return message === EMPTY && !field.pointer ? undefined : message;
   }
 

@@ -238,3 +238,42 @@ describe("shapes", () => {
     }
   });
 });
+
+const template = (container: object, spec: object = {}): object => ({
+  spec: { containers: [{ name: "main", image: "a:1", ...container }], ...spec },
+});
+const hashOf = async (value: unknown): Promise<number | undefined> => {
+  const [job] = await listed(resources.jobs, jsonList({ metadata: { name: "a" }, spec: { template: value } }));
+  return (job as Job).spec.inputHash;
+};
+
+describe("the input of a Job", () => {
+  it("differs with each part that may name a subject", async () => {
+    const hashes = await Promise.all(
+      [
+        template({ command: ["a"] }),
+        template({ args: ["b"] }),
+        template({ env: [{ name: "SITE", value: "a" }] }),
+        template({ env: [{ name: "SITE", value: "b" }] }),
+        template({}, { nodeSelector: { host: "a" } }),
+        template({}, { nodeName: "n1" }),
+      ].map(hashOf),
+    );
+    expect(new Set(hashes).size).toBe(6);
+    expect(Math.max(...(hashes as number[]))).toBeLessThan(4_096);
+  });
+
+  it("is the same in protobuf, and ignores the image and references", async () => {
+    const env = [{ name: "SITE", value: "a" }, { name: "KEY" }];
+    const full = template({ image: "a:2", args: ["", "b"], env }, { nodeSelector: { b: "", a: "1" } });
+    const kept = resources.jobs.shape as Shape<unknown>;
+    const item = encode(kept, { metadata: { name: "a" }, spec: { inputHash: full } });
+    const [job] = await listed(resources.jobs, protobufList(item));
+    const twin = template({ args: ["", "b"], env: env.slice(0, 1) }, { nodeSelector: { a: "1", b: "" } });
+    expect((job as Job).spec).toEqual({ inputHash: await hashOf(twin) });
+  });
+
+  it.each([template({}), "...", template({ args: 1, env: [null] })])("is missing for %j", async (value) => {
+    expect(await hashOf(value)).toBeUndefined();
+  });
+});
