@@ -1,5 +1,6 @@
-import { rename, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { existsSync, renameSync } from "node:fs";
+import { rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import {
   type Clock,
   type Env,
@@ -14,11 +15,13 @@ import type { SavedRuns } from "../../cluster/objects/index.ts";
 import type { ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
-import { runsIn, savedRuns, savedWorkload, workloadsIn } from "./saved-workloads.ts";
+import { runsIn, savedWorkload, workloadsIn } from "./saved-workloads.ts";
 import type { WorkloadRecord } from "./workloads.ts";
 
 const FILE = "observed-states.json";
-/** Used while `FILE` can't be read. A later release may have written that one, so we must not overwrite it. */
+/** An unreadable file gets this name. A later release may have written it, so we must not overwrite it. */
+const UNREADABLE_FILE = "observed-states.unreadable.json";
+/** Up to 0.9.0, the state went here while `FILE` couldn't be read. */
 const SPARE_FILE = "observed-states.spare.json";
 const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
@@ -62,8 +65,8 @@ export interface SavedStatesOptions {
  * A saved time only counts if the first evaluation after the restart finds the same object in the same state. A state
  * that ended and began again meanwhile has another token, and starts at zero. A crash loses up to 10 seconds.
  *
- * If the file or the folder is unusable, we log one line and start with an empty memory. We never replace a file that
- * we couldn't read.
+ * If the file or the folder is unusable, we log one line and start with an empty memory. A file that we couldn't read is
+ * renamed, and never replaced.
  */
 export class SavedStates {
   readonly #clock: Clock;
@@ -86,8 +89,11 @@ export class SavedStates {
   constructor({ dir, env }: SavedStatesOptions) {
     this.#clock = env.clock;
     this.#log = env.log;
-    const saved = this.#read(join(dir, FILE)) ?? this.#read(join(dir, SPARE_FILE));
-    this.#path = saved?.path;
+    const path = join(dir, FILE);
+    const own = this.#read(path);
+    const isBlocked = !own && existsSync(path);
+    const saved = own ?? this.#read(join(dir, SPARE_FILE));
+    this.#path = isBlocked ? undefined : path;
     this.#earlier = saved?.states ?? new Map();
     this.#earlierFailures = saved?.failures ?? [];
     this.earlierHistory = saved?.history ?? NO_HISTORY;
@@ -136,16 +142,15 @@ export class SavedStates {
     await this.#save();
   }
 
-  /** Undefined if the file exists, and cannot be read. */
-  #read(path: string): (StateFile & { readonly path: string }) | undefined {
-    const nothing = { path, states: new Map(), failures: [], history: NO_HISTORY };
+  /** Returns undefined if the file is missing, or can't be read. In that case, it's moved out of the way. */
+  #read(path: string): StateFile | undefined {
+    // The first start. If the folder is missing, `#save` logs it.
+    if (!existsSync(path)) return undefined;
     try {
-      return { ...parseStateFile(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
+      return parseStateFile(readTextSync(path, MAX_FILE_BYTES), this.#clock.now());
     } catch (error) {
-      // The first start. If the folder is missing, `#save` logs it.
-      if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
       this.#log.warn("Ignoring saved ages", { file: path, error: fileProblem(error) });
-      this.#unread.push(`cannot read ${path}, which is left untouched until you delete it: ${fileProblem(error)}`);
+      this.#unread.push(`cannot read ${path}, ${moveAside(path)}: ${fileProblem(error)}`);
       return undefined;
     }
   }
@@ -156,8 +161,7 @@ export class SavedStates {
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
     const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
-    const { installedMs, workloads, runs: allRuns } = this.#history();
-    const runs = savedRuns(allRuns);
+    const { installedMs, workloads, runs } = this.#history();
     const text = JSON.stringify({
       version: VERSION,
       states: lines,
@@ -170,6 +174,7 @@ export class SavedStates {
     try {
       await writeFile(`${this.#path}.new`, text, { mode: 0o600, flush: true });
       await rename(`${this.#path}.new`, this.#path);
+      if (this.#saved === undefined) await rm(join(dirname(this.#path), SPARE_FILE), { force: true });
       this.#saved = text;
       this.#problem = undefined;
     } catch (error) {
@@ -177,6 +182,16 @@ export class SavedStates {
       if (problem !== this.#problem) this.#log.warn("Cannot save ages", { file: this.#path, error: problem });
       this.#problem = problem;
     }
+  }
+}
+
+/** Returns what has become of the file, as a clause. */
+function moveAside(path: string): string {
+  try {
+    renameSync(path, join(dirname(path), UNREADABLE_FILE));
+    return `which was renamed to ${UNREADABLE_FILE}`;
+  } catch {
+    return "so nothing is saved until you delete it and restart the sidecar";
   }
 }
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -236,7 +236,7 @@ describe("the file with saved ages", () => {
     ["truncated", '{"version":1,"sta', "Unterminated string in JSON"],
     ["of a newer version", '{"version":2,"states":[]}', "it does not have format version 1"],
     ["damaged", '{"version":1,"states":[["uid-1"]]}', "it contains an invalid state"],
-  ])("is ignored and left as it is if it is %s", async (_what, text, error) => {
+  ])("is ignored and renamed if it is %s", async (_what, text, error) => {
     incident.begin();
     writeFileSync(path(), text);
     const sidecar = await start();
@@ -244,10 +244,20 @@ describe("the file with saved ages", () => {
     expect(await findingsOf(sidecar)).toHaveLength(1);
     await sidecar.stop();
     expect(warningsOf(sidecar)).toEqual([expect.stringContaining(`Ignoring saved ages: ${error}`)]);
-    expect(readFileSync(path(), "utf8")).toBe(text);
-    // The ages survive in the spare file.
+    expect(readFileSync(join(dir, "observed-states.unreadable.json"), "utf8")).toBe(text);
     await using next = await start();
     expect(await findingsOf(next)).toHaveLength(1);
+  });
+
+  it.each([true, false])("is taken from the spare file of 0.9.0 (beside a damaged one: %s)", async (isDamaged) => {
+    incident.begin();
+    const first = await start();
+    await cluster.settle({ advance: MINUTE });
+    await first.stop();
+    renameSync(path(), join(dir, "observed-states.spare.json"));
+    if (isDamaged) writeFileSync(path(), "{");
+    await using second = await start();
+    expect(await findingsOf(second)).toHaveLength(1);
   });
 
   it("causes one warning if its folder is missing", async () => {
