@@ -1,5 +1,6 @@
 # Generated from src/alerting: npm run generate. Changes made here are lost.
 # For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations.
+# A Slack receiver needs a title and a text, or its message is empty: see docs/alerts.md.
 # The last 4 inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.
 route:
   receiver: platform

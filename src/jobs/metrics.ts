@@ -131,8 +131,8 @@ export const installed: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the text for an alert: the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
-  labels: { ...alertLabels, state: "open", message: "open", first_message: "open", log_line: "open" },
+  help: "Always 1. Carries the text for an alert: the name of the Job if the owner has another one, the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
+  labels: { ...alertLabels, job_name: "open", state: "open", message: "open", first_message: "open", log_line: "open" },
   stability: "ALPHA",
   perObject: true,
 };

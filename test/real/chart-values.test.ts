@@ -180,6 +180,17 @@ describeReal("the templates of the chart", ["helm"], () => {
     await expect(template("-f", fileWith(values))).rejects.toThrow(message);
   });
 
+  test("give a Slack receiver a title and a text, unless it has its own", async () => {
+    const values = "monitoring: {enabled: true, receiver: {slackConfigs: [{channel: a}, {channel: b, text: own}]}}";
+    const objects = objectsOf(await template("-f", fileWith(values)));
+    const [onCall] = objects.find(({ kind }) => kind === "AlertmanagerConfig")?.["spec"].receivers ?? [];
+    const title = expect.stringContaining(".CommonLabels.alertname");
+    expect(onCall.slackConfigs).toEqual([
+      { channel: "a", title, text: expect.stringContaining(".Annotations.summary") },
+      { channel: "b", title, text: "own" },
+    ]);
+  });
+
   test("change the pod with each permission, which the sidecar would notice only after an hour", async () => {
     const rules = "rbac: {extraRules: [{apiGroups: [keda.sh], resources: [scaledjobs], verbs: [list, watch]}]}";
     expect(await podOf("-f", fileWith(rules))).not.toEqual(await podOf());

@@ -3,7 +3,9 @@
 {{- range .webhookConfigs }}
 {{- if .url }}{{ fail "monitoring.receiver has a URL, which Helm and the cluster would show: put it into a Secret, and name that in urlSecret" }}{{ end }}
 {{- end }}
-{{- $receiver := . }}
+{{- $receiver := deepCopy . }}
+{{- /* Alertmanager's own Slack message has no text. */}}
+{{- range $receiver.slackConfigs }}{{ $_ := merge . ($.Files.Get "slack.yaml" | fromYaml) }}{{ end }}
 {{- $routing := include "stalewatch.routing" $ | fromJson }}
 {{- $spec := include "stalewatch.mixin" (dict "root" $ "name" "alertmanager") | fromJson }}
 {{- range $spec.receivers }}{{ if ne .name "nobody" }}{{ $_ := merge . $receiver }}{{ end }}{{ end }}

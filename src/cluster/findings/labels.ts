@@ -2,7 +2,7 @@
 import { oneLine } from "../../library/base/index.ts";
 import type { CheckId } from "./check-ids.ts";
 import type { Finding } from "./finding.ts";
-import { shortened } from "./text.ts";
+import { shortened, withShortHashes } from "./text.ts";
 
 const MAX_CAUSE_LENGTH = 120;
 const MAX_MESSAGE_LENGTH = 200;
@@ -13,7 +13,8 @@ function labelText(text: string): string {
 }
 
 export function messageLabel(message: string): string {
-  return shortened(labelText(message), MAX_MESSAGE_LENGTH);
+  const text = labelText(message);
+  return shortened(text.length > MAX_MESSAGE_LENGTH ? withShortHashes(text) : text, MAX_MESSAGE_LENGTH);
 }
 
 /** Returns a cause as metrics and alerts have it. */

@@ -79,9 +79,17 @@ export function quoted(text: string | undefined): string {
 /** Longer texts are not searched for padding, to limit the time. */
 const MAX_SEARCHED = 5_000;
 
-/** What makes a message long without being its cause: who has sent the request, the folders of a path, and the query of a URL. */
+/** Twelve digits are enough to recognize a digest or a commit. */
+const LONG_HASH = /\b([\da-f]{12})[\da-f]{20,}\b/g;
+
+export function withShortHashes(text: string): string {
+  return text.replace(LONG_HASH, "$1...");
+}
+
+/** What makes a message long without being its cause: who has sent the request, hashes, the folders of a path, and the query of a URL. */
 const PADDING: readonly (readonly [RegExp, string])[] = [
   [/\s{1,9}Requested by user: .*$/s, ""],
+  [LONG_HASH, "$1..."],
   [/(?<=[\s"'])(?:\/[^\s/"']+){3,}(?=\/)/g, "..."],
   [/(?<=[\w/])\?[\w-]+=[^\s"]{40,}/g, "?..."],
 ];

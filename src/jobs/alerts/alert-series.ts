@@ -64,8 +64,10 @@ export class AlertSeries {
     this.#info.replace(ready.map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
   }
 
-  #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
+  #textsOf({ workload, state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
+    const job = finding?.object.kind === "Job" ? finding.object.name : "";
     return {
+      job_name: job === parseWorkloadKey(workload).name ? "" : messageLabel(job),
       state,
       message: messageLabel(message),
       first_message: messageLabel(firstMessage),

@@ -393,6 +393,16 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
+  it.each([
+    ["CronJob", "report", "CronJob shop/report has failed: exited with code 1. Job: report-x7k2p"],
+    ["Job", "report-*", "Job shop/report-x7k2p has failed: exited with code 1"],
+  ])("names the failed Job of %s %s", (owner_kind, owner_name, summary) => {
+    const failed = stuck({ check: "job-failed", owner_kind, owner_name });
+    const { finding, message } = withMessage(failed, "exited with code 1");
+    const series = withDecisions([sidecar, finding, ...withLabels([message], { job_name: "report-x7k2p" })]);
+    expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([{ summary }]);
+  });
+
   it("merges findings of two severities if the user overrides the severity", () => {
     const series = withDecisions([sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })]);
     const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });
