@@ -2,14 +2,13 @@
 //
 // Suppose that a migration exits with code 0, but the injected istio-proxy runs on, so the Job never completes. A pod
 // doesn't say which container is the main one, so we guess from their order and names. If the main one seems to be the
-// one that's still running, the finding is only `info`.
+// one that's still running, the finding waits much longer.
 import { oneLine } from "../../library/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../library/kube/index.ts";
 import {
   type AgeThresholds,
   bySinceAndPod,
   firstLines,
-  infoAfter,
   kubectl,
   latestOf,
   nameOf,
@@ -33,8 +32,8 @@ import {
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** The thresholds while the main container is still running. It may be stuck or just busy, so this never alerts. */
-const MAY_WORK: AgeThresholds = infoAfter(60 * 60_000);
+/** The thresholds while the main container is still running. It may be stuck or just busy, so this alerts late. */
+const MAY_WORK: AgeThresholds = { ...warningAfter(2 * 60 * 60_000), infoMs: 60 * 60_000 };
 
 export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
@@ -51,7 +50,7 @@ export const sidecarNotExiting: Check<Job> = {
     "Don't delete the pod or kill the sidecar: unless it exits with code 0, the pod fails and the Job repeats the work.",
   ],
   thresholds: warningAfter(5 * 60_000),
-  severity: "warning after 5m. `ContainerRunning` is info after 1h",
+  severity: "warning after 5m. `ContainerRunning` is info after 1h, and a warning after 2h",
   sources: [
     "https://github.com/istio/istio/issues/6324",
     "https://github.com/istio/istio/issues/11045",

@@ -230,6 +230,17 @@ describe("sidecar-not-exiting", () => {
     expect(findingAt({ job: job(), pods: [pod] }, DAY)).toBeUndefined();
   });
 
+  it("warns late if the first container may be the main one", () => {
+    const containerStatuses = [
+      { name: "postgres", state: { running: { startedAt: time(1) } } },
+      { name: "report", state: { terminated: { exitCode: 0, finishedAt: time(5) } } },
+    ];
+    const pod = podOf({ status: { phase: "Running", containerStatuses } });
+    const spec = { ...pod.spec, containers: containerStatuses.map(({ name }) => ({ name, image: name })) };
+    const scene = { job: job(), pods: [{ ...pod, spec }] };
+    expect([3_700, 7_300].map((seconds) => findingAt(scene, seconds)?.severity)).toEqual(["info", "warning"]);
+  });
+
   it("reports a main container that has failed, unless the kubelet restarts it", () => {
     const pod = podOf({
       status: {
