@@ -20,7 +20,7 @@ export { type Check, type CheckInfo, renderCheckInfo, type CheckStage } from "./
 export { renamedCheck } from "./renamed-ids.ts";
 export { imagePull } from "./starting/image-pull.ts";
 export { initContainer } from "./starting/init-container.ts";
-export { INFO_AFTER_MS, jobFailed } from "./ending/job-failed.ts";
+export { jobFailed } from "./ending/job-failed.ts";
 export { noProgress } from "./no-progress.ts";
 export * from "./order.ts";
 export { type RoutineEvent, scanRoutineEvent, statusDigest } from "./routine-events.ts";

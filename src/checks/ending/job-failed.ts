@@ -4,7 +4,14 @@
 // failed and dates from the first failure. Work that runs this often gets some time to succeed before it alerts
 // (`judgeByRhythm`). This file keeps no state: the history comes from the remaining Jobs, the CronJob's status and
 // `cluster.recordOf`.
-import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type Pod } from "../../library/kube/index.ts";
+import {
+  type Condition,
+  controllerOf,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+  type Pod,
+} from "../../library/kube/index.ts";
 import { type RawFinding, rfc3339, warningAfter } from "../../cluster/findings/index.ts";
 import {
   type ClusterView,
@@ -14,6 +21,7 @@ import {
   cronJobOf,
   describeFailure,
   EVENTS_SETTLE_MS,
+  expectedWithinMs,
   type FailureStreak,
   failureStreak,
   type FinishedRun,
@@ -38,9 +46,7 @@ import {
   workloadOf,
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
-
-/** A failure of this age becomes `info`, unless the Job is a run of a CronJob that is not suspended. */
-export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
+import { describeLasting, findLasting, recordOfWork } from "./lasting-failure.ts";
 
 export const jobFailed: Check<Job> = {
   id: "job-failed",
@@ -54,12 +60,14 @@ export const jobFailed: Check<Job> = {
     "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
     "progress. It clears when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
     "finding counts the runs since the last success, and its age is measured from the first of them. The " +
-    "sidecar remembers a failed Job that is deleted by `ttlSecondsAfterFinished`, or by a tool within 20 seconds of the failure. It " +
+    "sidecar remembers a failed Job that is deleted by `ttlSecondsAfterFinished`, or by a tool within 20 seconds of the failure. A failed " +
+    "hook, and work that keeps failing, are remembered whoever deletes the Job. It " +
     "keeps the finding until a later run finishes or the namespace is deleted. If " +
-    "it can't read an owner for the Job, it keeps the finding for 24 hours. It remembers up to 2,000 deleted Jobs. If the " +
+    "it can't read an owner for the Job, it keeps the finding for 24 hours, or until the usual next run is overdue. It remembers up to 2,000 deleted Jobs. If the " +
     "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. If the Job exceeded its deadline, " +
     "the sidecar also reports the Job's last finding. Work that usually runs again within half an hour only raises an " +
-    "alert once it has gone 25 minutes without a success, unless you set a threshold.",
+    "alert once it has gone 25 minutes without a success, unless you set a threshold. If half of its recent runs fail, or " +
+    "Jobs with the same input keep failing while their neighbors succeed, a success does not clear the finding.",
   remedy: [
     "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` keeps the log even after the pod is deleted.",
     "Fix the cause. After an OOM kill, increase the memory limit. If the Job exceeded its deadline, check whether it was slow or never started.",
@@ -67,7 +75,7 @@ export const jobFailed: Check<Job> = {
   ],
   alertState: "has failed",
   thresholds: warningAfter(0),
-  severity: "warning immediately. Info after 24h, unless the Job is a run of a CronJob that is not suspended",
+  severity: "warning immediately. Info after 24h, unless another run is still expected",
   sources: [
     "https://github.com/kubernetes/kube-state-metrics/issues/947",
     "https://github.com/apache/airflow/issues/22693",
@@ -88,34 +96,61 @@ export const jobFailed: Check<Job> = {
     if (!condition || !since) return undefined;
     const run = toFinishedRun(job);
     const record = cluster.recordOf(job, workloadOf(job).provenKey);
-    if (hasLaterRun(job, run, record, cluster)) return undefined;
-    const pods = cluster.podsOf(job.metadata.uid);
-    const failure = pickRootFailure(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
-    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
-    const readsEvents = needsEvents({ condition, failure });
-    const words = readsEvents ? cluster.failureEventOf(job) : undefined;
+    const lasting = run && findLasting(job, run, cluster, now);
+    if (!lasting && hasLaterRun(job, run, record, cluster)) return undefined;
+    const { described, readsEvents } = findCause(job, condition, cluster);
     const cronJob = cronJobOf(job, cluster);
-    const laterPods = (): readonly DeepReadonly<Pod>[] =>
-      (cronJob ? cluster.jobsOf(cronJob.metadata.uid) : [])
-        .filter((other) => !isFinishedJob(other) && createdMs(other) > createdMs(job))
-        .flatMap((other) => cluster.podsOf(other.metadata.uid));
-    const described = describeFailure({ job, condition, failure, pod, words, laterPods });
-    const facts = cronJob && presentFacts(cronJob, cluster, now);
-    const streak = findStreak(job, run && recordedStreak(run, record), facts);
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
-    return {
+    const failure: RawFinding = {
       ...described,
       ...since,
-      ...(streak && describeStreak(streak, described)),
       state: "failed",
       ...deadlineField(job),
-      ...(!awaitsSuccess && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
+      ...(!awaitsSuccess && { infoFromMs: since.sinceMs + expectedWithinMs(job, recordOfWork(job, cluster)) }),
       ...(readsEvents && { untilMs: since.sinceMs + EVENTS_SETTLE_MS }),
       ...ownerByPattern(job),
-      ...(run && judgeByRhythm(job, run, { streak, facts, cluster })),
     };
+    if (lasting) return { ...failure, ...describeLasting(lasting, described) };
+    return { ...failure, ...judgeStreak(job, described, cluster, now) };
   },
 };
+
+/** Returns what the failures in a row add to a finding. */
+function judgeStreak(
+  job: DeepReadonly<Job>,
+  last: Pick<RawFinding, "message" | "evidence">,
+  cluster: ClusterView,
+  now: number,
+): Partial<RawFinding> {
+  const run = toFinishedRun(job);
+  const cronJob = cronJobOf(job, cluster);
+  const facts = cronJob && presentFacts(cronJob, cluster, now);
+  const recorded = run && recordedStreak(run, cluster.recordOf(job, workloadOf(job).provenKey));
+  const streak = findStreak(job, recorded, facts);
+  return {
+    ...(streak && describeStreak(streak, last)),
+    ...(run && judgeByRhythm(job, run, { streak, facts, cluster })),
+  };
+}
+
+function findCause(
+  job: DeepReadonly<Job>,
+  condition: DeepReadonly<Condition>,
+  cluster: ClusterView,
+): { readonly described: ReturnType<typeof describeFailure>; readonly readsEvents: boolean } {
+  const pods = cluster.podsOf(job.metadata.uid);
+  const failure = pickRootFailure(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
+  const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+  const readsEvents = needsEvents({ condition, failure });
+  const words = readsEvents ? cluster.failureEventOf(job) : undefined;
+  const cronJob = cronJobOf(job, cluster);
+  const laterPods = (): readonly DeepReadonly<Pod>[] =>
+    (cronJob ? cluster.jobsOf(cronJob.metadata.uid) : [])
+      .filter((other) => !isFinishedJob(other) && createdMs(other) > createdMs(job))
+      .flatMap((other) => cluster.podsOf(other.metadata.uid));
+  const described = describeFailure({ job, condition, failure, pod, words, laterPods });
+  return { described, readsEvents };
+}
 
 function describeStreak(streak: FailureStreak, last: Pick<RawFinding, "message" | "evidence">): Partial<RawFinding> {
   const lastSuccess = Number.isFinite(streak.lastSuccessMs) ? rfc3339(streak.lastSuccessMs) : "none";
@@ -206,7 +241,7 @@ function judgeByRhythm(
   run: FinishedRun,
   { streak, facts, cluster }: FailureContext,
 ): Pick<RawFinding, "laterSuccess" | "alertsFromMs"> {
-  const record = cluster.recordOf(job, workloadOf(job).key);
+  const record = recordOfWork(job, cluster);
   const success = record.successAfter(run);
   if (success) return { laterSuccess: success.job };
   const graceMs = facts ? graceBySchedule(facts, run.createdMs) : graceByRecord(job, record);

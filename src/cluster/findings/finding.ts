@@ -29,6 +29,7 @@ export interface RawFinding
       | "sharedText"
       | "activeJobs"
       | "failedInARow"
+      | "keepsFailing"
       | "endsSoon"
       | "mayBeHealthy"
       | "undecidedFrom"
@@ -130,6 +131,8 @@ export interface Finding extends FindingCore {
   readonly sharedText?: string;
   /** Of a failed Job, if the runs before it have failed too. `since` is then the time of the first failure. */
   readonly failedInARow?: number;
+  /** Of a failed Job, if its work fails again and again although runs succeed in between. `since` is then the time of the first failure. */
+  readonly keepsFailing?: true;
   /** The Job failed because of its `activeDeadlineSeconds`, even if `reason` says how its pod ended. */
   readonly hitDeadline?: true;
   /** Kubernetes will soon end these retries, so they raise no alert. The Job then succeeds, or its failure raises one. */
@@ -146,7 +149,7 @@ export interface Finding extends FindingCore {
   readonly silenceMistakes?: readonly string[];
   /** The failed Job no longer exists, so only a process that has seen it before has this finding. */
   readonly deleted?: true;
-  /** What has deleted it: its TTL, or a program right after the failure, such as Helm or a history limit. */
+  /** What has deleted it: its TTL, or a program right after the failure, such as Helm or a history limit. Missing if that is unknown. */
   readonly deletedBy?: "ttl" | "program";
   /** The name of the workload, such as `backup-*`, if `owner` has another one. */
   readonly workload?: string;

@@ -6,6 +6,7 @@
 import type { Env } from "../../library/base/index.ts";
 import type { Findings } from "../evaluation/open-findings.ts";
 import type { SavedStates } from "../evaluation/saved-states.ts";
+import { savedRuns } from "../evaluation/saved-workloads.ts";
 import type { JobFinder } from "../evaluation/workloads.ts";
 import { installed } from "../metrics.ts";
 import { AlertSeries, type AlertSeriesOptions } from "./alert-series.ts";
@@ -39,7 +40,7 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
   savedStates?.followHistory(() => ({
     installedMs: installedAt(),
     workloads: workloads.all().filter(({ alerts, latest, inherited }) => alerts.length > 0 || latest || inherited),
-    runs: workloads.allRuns(),
+    runs: savedRuns(workloads.allRuns()),
   }));
   const sinceMsOf = findings.sinceMsOf.bind(findings);
   const decider = new AlertDecider({ workloads, findJob, sinceMsOf, installedAt });

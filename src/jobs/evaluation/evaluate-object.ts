@@ -3,7 +3,6 @@ import {
   apiVersionOf,
   controllerOf,
   type DeepReadonly,
-  isFinishedJob,
   type Job,
   type KubeObject,
   type Resource,
@@ -38,11 +37,7 @@ import {
   annotatedWorkload,
   type ClusterView,
   conditionOf,
-  createdMs,
-  type CronJobRun,
-  historyAround,
-  isDeleting,
-  isRunOfCronJob,
+  findLaterSuccess,
   workloadOf,
 } from "../../cluster/objects/index.ts";
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
@@ -207,7 +202,7 @@ function withInheritedAge<T extends KubeObject>(
 ): RawFinding {
   const { inherited } = context.subject;
   // A streak has its own start.
-  if (inherited?.check !== alertedCheckOf({ check: id }) || raw.failedInARow !== undefined) return raw;
+  if (inherited?.check !== alertedCheckOf({ check: id }) || raw.failedInARow || raw.keepsFailing) return raw;
   if (raw.sinceMs >= (inherited.repairedMs ?? Number.POSITIVE_INFINITY)) return raw;
   const lastsMs = raw.state === "failed" ? raw.sinceMs : raw.sinceMs + MIN_CAUSE_MS;
   context.times.push(lastsMs);
@@ -312,7 +307,10 @@ function toFinding<T extends KubeObject>(
   const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
   const state = findingState(raw, severity !== undefined);
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
-  const success = severity ? findLaterSuccess(resource, object, cluster) : undefined;
+  const success =
+    severity && isJobType(resource)
+      ? findLaterSuccess(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, cluster)
+      : undefined;
   const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
   const owner = raw.owner ?? controllerOf(object) ?? { kind, name };
   return {
@@ -340,6 +338,7 @@ function toFinding<T extends KubeObject>(
       sharedText: raw.sharedText || undefined,
       activeJobs: raw.activeJobs,
       failedInARow: raw.failedInARow,
+      keepsFailing: raw.keepsFailing,
       mayBeHealthy: raw.mayBeHealthy,
       undecidedFrom: raw.undecidedFrom,
       hitDeadline: raw.hitDeadline,
@@ -423,20 +422,4 @@ export function timelineOf(
 
 function findingState({ state }: RawFinding, isOldEnough: boolean): FindingState {
   return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
-}
-
-/**
- * Returns a later run of the same CronJob that has succeeded. The stuck run is then no longer urgent, because its work is done. Returns
- * undefined for Jobs that have finished or are being deleted: what remains of them is a problem whatever a later run did.
- */
-function findLaterSuccess(
-  resource: Pick<Resource, "group" | "kind">,
-  object: DeepReadonly<KubeObject>,
-  cluster: Pick<ClusterView, "jobsOf">,
-): CronJobRun | undefined {
-  if (!isJobType(resource)) return undefined;
-  const job = object as DeepReadonly<Job>;
-  if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
-  const { newestSuccess } = historyAround(job, cluster);
-  return Date.parse(newestSuccess?.createdAt ?? "") > createdMs(job) ? newestSuccess : undefined;
 }

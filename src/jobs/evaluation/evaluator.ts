@@ -20,7 +20,6 @@ import {
   type ClusterView,
   createdMs,
   isDeleting,
-  isRemovedByTtl,
   type ReadGap,
   type ObjectReader,
   typeOfOwner,
@@ -159,6 +158,9 @@ export class Evaluator {
     this.runs.observeFinding(job, finding, now);
     setOrDelete(annotationWarnings, keyOf(job.metadata), checkWorkloadAnnotation(job));
     if (!this.#followsWorkloads) return;
+    if (finding?.state === "failed" && finding.severity !== "info") {
+      if (finding.keepsFailing || workloads.outlivesDeletion(job)) this.runs.keep(job);
+    }
     if (finding) workloads.noteFinding(finding, now);
     else workloads.noteHealthy(job);
   }
@@ -187,8 +189,8 @@ export class Evaluator {
     const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder, inherited };
     const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
     if (removed && evaluation?.finding) {
-      const deletedBy = isRemovedByTtl(removed.job) ? "ttl" : "program";
-      const finding: Finding = { ...evaluation.finding, deleted: true, deletedBy };
+      const { deletedBy } = removed;
+      const finding: Finding = { ...evaluation.finding, deleted: true, ...(deletedBy && { deletedBy }) };
       return { ...evaluation, finding, dueAt: nextAfter(now, [evaluation.dueAt, removed.untilMs]) };
     }
     this.runs.forget(key);

@@ -18,8 +18,10 @@ import {
   createdMs,
   decisiveFailure,
   EVENTS_SETTLE_MS,
+  expectedWithinMs,
   failureOf,
   finishedSince,
+  INFO_AFTER_MS,
   isDeleting,
   isRemovedByTtl,
   isRunOfCronJob,
@@ -27,15 +29,13 @@ import {
   findFailureEvent,
   MAX_EVENTS_AGE_MS,
   type PodFailure,
+  workloadOf,
 } from "../../cluster/objects/index.ts";
 import { MIN_CAUSE_MS } from "./workloads.ts";
 
 /** Limits of the maps, a few megabytes each. What was used longest ago is forgotten first. */
 const MAX_FAILURES = 5_000;
 const MAX_KEPT = 2_000;
-
-/** How long a removed Job's failure counts if it has no known owner whose deletion could end it. */
-const WITHOUT_OWNER_MS = 24 * 60 * 60_000;
 
 /** Clocks differ, so the Job controller may delete the pods this long before their deadline. */
 const BEFORE_DEADLINE_MS = 5_000;
@@ -67,6 +67,8 @@ interface KeptJob {
   untilMs: number;
   /** A deletion up to this time is attributed to a program, and a later one to a person. */
   programUntilMs: number;
+  /** The failure counts whoever deletes the Job. */
+  outlivesDeletion?: boolean;
 }
 
 /** What explains why a Job failed. We keep it because the pods and Events may be gone by the time that anyone looks. */
@@ -81,6 +83,7 @@ export interface RemovedJob {
   readonly job: DeepReadonly<Job>;
   /** Wall time in milliseconds. Undefined if only its owner can end the failure. */
   readonly untilMs: number | undefined;
+  readonly deletedBy: Finding["deletedBy"];
 }
 
 /**
@@ -88,10 +91,11 @@ export interface RemovedJob {
  * no person has deleted.
  *
  * Suppose that a nightly Job fails, and its TTL deletes it and its pod a minute later. Nobody has seen the failure, so
- * its finding must stay. If a person deletes a failed Job, though, they know about it, and the finding ends.
+ * its finding must stay. If a person deletes a failed Job, though, they know about it, and the finding ends. That only
+ * holds for a single failure: a program that deletes each Job after a minute must not hide that all of them fail.
  *
  * A removed Job is forgotten when a newer Job with its name finishes, when its owner or namespace is deleted, or when
- * the checks no longer report it (see `Evaluator`). Without a known owner, it's forgotten a day after it failed. The
+ * the checks no longer report it (see `Evaluator`). Without a known owner, it's forgotten once no further run is expected. The
  * evidence about pods and Events has no end of its own, and is only evicted by newer entries.
  */
 export class RunMemory {
@@ -158,10 +162,19 @@ export class RunMemory {
     if (failedMs === undefined) return undefined;
     const programUntilMs = this.#keepsDeleted ? Number.POSITIVE_INFINITY : failedMs + BY_PROGRAM_MS;
     if (now > programUntilMs && !hasTtl(job)) return undefined;
-    this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + WITHOUT_OWNER_MS, programUntilMs });
+    this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + INFO_AFTER_MS, programUntilMs });
     const [oldest] = this.#kept.size > MAX_KEPT ? this.#kept.keys() : [];
     if (oldest !== undefined) this.#kept.delete(oldest);
     return oldest;
+  }
+
+  /** Keeps the failure of a Job that exists, whoever deletes it. */
+  keep(job: DeepReadonly<Job>): void {
+    const key = keyOf(job.metadata);
+    // Replay it at the time of its failure, or it would be too old to keep.
+    if (this.#kept.size < MAX_KEPT) this.observeJob(job, finishedSince(job)?.sinceMs ?? 0);
+    const kept = this.#kept.get(key);
+    if (kept?.job.metadata.uid === job.metadata.uid) kept.outlivesDeletion = true;
   }
 
   /** Returns the failure of a pod that best explains the Job with this UID, even if the pod is deleted. */
@@ -195,19 +208,26 @@ export class RunMemory {
    * Returns a deleted Job if its failure still counts. It doesn't if a person deleted the Job, if its owner is gone, or
    * if its time is up.
    */
-  removedJob(key: string, cluster: Pick<ClusterView, "find" | "ownerOf">, now: number): RemovedJob | undefined {
+  removedJob(
+    key: string,
+    cluster: Pick<ClusterView, "find" | "ownerOf" | "recordOf">,
+    now: number,
+  ): RemovedJob | undefined {
     const kept = this.#kept.get(key);
     if (!kept) return undefined;
     const { metadata } = kept.job;
     if (!isDeleting(kept.job)) kept.job = { ...kept.job, metadata: { ...metadata, deletionTimestamp: rfc3339(now) } };
-    const { job, untilMs } = kept;
+    const { job } = kept;
     if (!isRemoved(kept)) return undefined;
+    const deletedBy = deleterOf(kept);
+    const expectedMs = expectedWithinMs(job, cluster.recordOf(job, workloadOf(job).key));
+    const untilMs = kept.untilMs - INFO_AFTER_MS + expectedMs;
     const owner = findOwner(job, cluster);
-    if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
+    if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs, deletedBy };
     // For most owners, vanishing from the cache means deletion. A CronJob may come from a lookup, which reports a
     // deletion explicitly, and is undefined while it's in progress.
     kept.sawOwner = !isRunOfCronJob(job);
-    return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
+    return owner && !isDeleting(owner) ? { job, untilMs: undefined, deletedBy } : undefined;
   }
 
   /** Forgets the failed Jobs of a namespace that was deleted or silenced, and returns their keys. */
@@ -223,7 +243,7 @@ export class RunMemory {
    */
   release(key: string, now: number): number | undefined {
     const kept = this.#kept.get(key);
-    if (!kept || hasTtl(kept.job) || isRemoved(kept) || this.#keepsDeleted) return undefined;
+    if (!kept || hasTtl(kept.job) || isRemoved(kept) || kept.outlivesDeletion || this.#keepsDeleted) return undefined;
     if (now <= kept.programUntilMs) return kept.programUntilMs + 1;
     this.#kept.delete(key);
     return undefined;
@@ -248,9 +268,10 @@ export class RunMemory {
     // Replay it at the time of its failure, or it would be too old to keep.
     this.observeJob(job, finishedSince(job)?.sinceMs ?? now);
     this.#note(job.metadata.uid, { failure, words: words && { words, isFinal: true } });
-    // The owner's type may not be cached yet.
     const kept = this.#kept.get(keyOf(job.metadata));
-    if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + WITHOUT_OWNER_MS;
+    if (kept && isDeleting(job)) kept.outlivesDeletion = true;
+    // The owner's type may not be cached yet.
+    if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + INFO_AFTER_MS;
   }
 }
 
@@ -258,9 +279,15 @@ function hasTtl({ spec }: DeepReadonly<Job>): boolean {
   return spec.ttlSecondsAfterFinished !== undefined;
 }
 
-/** Whether its TTL or a program has deleted the Job, so that no user has seen its failure. */
-function isRemoved({ job, programUntilMs }: KeptJob): boolean {
-  return isRemovedByTtl(job) || Date.parse(job.metadata.deletionTimestamp ?? "") <= programUntilMs;
+/** Whether the Job is deleted, but its failure still counts. */
+function isRemoved(kept: KeptJob): boolean {
+  return deleterOf(kept) !== undefined || (kept.outlivesDeletion === true && isDeleting(kept.job));
+}
+
+/** Returns undefined unless the Job was deleted without anyone having seen its failure. */
+function deleterOf({ job, programUntilMs }: KeptJob): Finding["deletedBy"] {
+  if (isRemovedByTtl(job)) return "ttl";
+  return Date.parse(job.metadata.deletionTimestamp ?? "") <= programUntilMs ? "program" : undefined;
 }
 
 /** Returns null if the owner is known to be deleted. */

@@ -6,7 +6,7 @@
 import { isRecord } from "../../library/base/index.ts";
 import { withMaskedMessages } from "../../formats/mask/index.ts";
 import { alertedCheckOf } from "../../checks/index.ts";
-import type { SavedRuns } from "../../cluster/objects/index.ts";
+import type { RecordOfRuns, SavedRuns } from "../../cluster/objects/index.ts";
 import { hasFields } from "./saved-failures.ts";
 import type { RaisedAlert, WorkloadRecord } from "./workloads.ts";
 
@@ -28,13 +28,11 @@ export function savedWorkload({ alerts, latest, ...others }: WorkloadRecord): ob
 }
 
 /** Prepares the most recently used records for the state file. A record with just one success isn't worth saving. */
-export function savedRuns(records: readonly SavedRuns[]): readonly SavedRuns[] {
+export function savedRuns(records: readonly RecordOfRuns[]): readonly SavedRuns[] {
   return records
     .filter(({ recent, failures }) => recent.length > 1 || failures.length > 0)
     .slice(-MAX_SAVED_RECORDS)
-    .map(({ key, recent, failures, lastSuccess, retriesMs }) => {
-      return { key, recent: recent.slice(-MAX_SAVED_RUNS), failures, lastSuccess, retriesMs };
-    });
+    .map((record) => record.toSaved(MAX_SAVED_RUNS));
 }
 
 /** Decodes the records of the state file as if their trouble had lasted until `now`, and throws if they are invalid. */
@@ -75,12 +73,23 @@ export function runsIn(saved: unknown): readonly SavedRuns[] {
 
 function isRuns(value: unknown): value is SavedRuns {
   if (!isRecord(value) || typeof value["key"] !== "string") return false;
-  const { recent, failures, lastSuccess, retriesMs } = value;
+  const { recent, failures, lastSuccess, retriesMs, earlier, inputs = [] } = value;
   return (
     [recent, failures, lastSuccess === undefined ? [] : [lastSuccess]].every((runs) => isListOf(runs, RUN)) &&
-    Array.isArray(retriesMs) &&
-    retriesMs.every((ms) => typeof ms === "number")
+    isNumbers(retriesMs) &&
+    (earlier === undefined || isShare(earlier)) &&
+    isListOf(inputs, { input: "number", firstMs: "number" }) &&
+    inputs.every(({ endsMs }) => isNumbers(endsMs))
   );
+}
+
+function isShare(value: unknown): boolean {
+  if (!isRecord(value) || typeof value["untilMs"] !== "number" || !isNumbers(value["results"])) return false;
+  return value["spell"] === undefined || hasFields(value["spell"], { sinceMs: "number", kind: "string" });
+}
+
+function isNumbers(value: unknown): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === "number");
 }
 
 function isWorkload(value: unknown): value is WorkloadRecord {

@@ -17,7 +17,6 @@ import {
   crashLoop,
   imagePull,
   initContainer,
-  INFO_AFTER_MS,
   jobFailed,
   noProgress,
   podNotTerminating,
@@ -38,6 +37,7 @@ import {
   isTracked,
   type ClusterSnapshot,
   terminationFields,
+  INFO_AFTER_MS,
 } from "../../cluster/objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 

@@ -5,7 +5,7 @@
 // A record of runs ends only when it's the least recently used one. Trouble ends with a success, with a pod that runs if it was a wait,
 // or when AlertDecider finds that nothing has continued it.
 import { BoundedMap } from "../../library/base/index.ts";
-import { type DeepReadonly, isFinishedJob, type Job, type ObjectRef } from "../../library/kube/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type ObjectRef } from "../../library/kube/index.ts";
 import { alertedCheckOf, isAboutRun, jobFailed } from "../../checks/index.ts";
 import { type CheckId, type Finding, workloadKeyOf } from "../../cluster/findings/index.ts";
 import {
@@ -14,8 +14,10 @@ import {
   finishedSince,
   hasFixedName,
   isDeleting,
+  isHook,
   isRunOfCronJob,
   RecordOfRuns,
+  toFinishedRun,
   workloadOf,
 } from "../../cluster/objects/index.ts";
 
@@ -132,6 +134,19 @@ export class WorkloadRecords {
   /** See `ClusterView.mayBeRecreated`. */
   isRecreated(job: DeepReadonly<Job>): boolean {
     return this.#runs.peek(workloadOf(job).provenKey)?.isRecreated(job) === true;
+  }
+
+  /**
+   * Whether deleting a failed Job leaves a problem behind: it's a hook, so a deployment has failed with it, or its work
+   * keeps failing. Someone may try a one-off Job twice and then give up, so that takes a third failure.
+   */
+  outlivesDeletion(job: DeepReadonly<Job>): boolean {
+    if (isHook(job)) return true;
+    const run = toFinishedRun(job);
+    const record = this.#runs.peek(workloadOf(job).key);
+    if (!run || !record || record.successAfter(run)) return false;
+    const recurs = controllerOf(job) !== undefined || record.lastSuccess !== undefined;
+    return record.streakUntil(run).count >= (recurs ? 2 : 3);
   }
 
   /** The most recently used come last. */

@@ -118,8 +118,8 @@ export function failedList(page: Page): Content {
 }
 
 /** A streak is as old as its first failure. */
-function failedSince({ finding: { since, failedInARow } }: PageProblem, now: Page["now"]): Html {
-  return failedInARow ? html`failing for ${age(since, now)}` : html`failed ${age(since, now)} ago`;
+function failedSince({ finding: { since, failedInARow, keepsFailing } }: PageProblem, now: Page["now"]): Html {
+  return failedInARow || keepsFailing ? html`failing for ${age(since, now)}` : html`failed ${age(since, now)} ago`;
 }
 
 /** Renders the details of one problem, next to the others of its list. */

@@ -8,7 +8,8 @@ import { type CronJobFacts, forbidsOverlap } from "./cronjob.ts";
 import { type CronJobRun, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { mayFollowDeletedRuns } from "./deleted-runs.ts";
 import { historyOf } from "../job/run-history.ts";
-import type { FinishedRun, RecordOfRuns } from "../job/run-record.ts";
+import type { FinishedRun } from "../job/finished-run.ts";
+import type { RecordOfRuns } from "../job/run-record.ts";
 
 /** Two or more runs in a row without a success. */
 export interface FailureStreak {

@@ -21,9 +21,9 @@ export interface NamePatterns {
   readonly guessed: string;
 }
 
-/** Seconds to nanoseconds since 1970, a date with a time of day, or minutes since 1970 as in a CronJob's runs. */
-const TIMESTAMP =
-  /(?<=^|[-.])(?:(\d{10})(?:\d{3}){0,3}|(\d{4})-?(\d\d)-?(\d\d)[-t]?\d\d-?\d\d(?:-?\d\d)?z?|(\d{8}))(?=$|[-.])/g;
+/** Seconds to nanoseconds since 1970, or minutes since 1970 as in a CronJob's runs. */
+const EPOCH = /(?<=^|[-.])(?:(\d{10})(?:\d{3}){0,3}|(\d{8}))(?=$|[-.])/g;
+const DATE_AND_TIME = /(?<=^|[-.])(\d{4})-?(\d\d)-?(\d\d)[-t]?\d\d-?\d\d(?:-?\d\d)?z?(?=$|[-.])/g;
 const DATE = /(?<=^|[-.])(\d{4})-?(\d\d)-?(\d\d)(?=$|[-.])/g;
 
 /** A time in a name counts as generated if it is this close to the creation: a day, plus any time zone. */
@@ -35,6 +35,9 @@ const HELM_SUFFIX = /(?<=-)(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
 /** A short or whole Git commit, a version, or a number that the word before it calls a run. Such a part never names a subject. */
 const VERSION =
   /(?<=-)(?:(?=[a-f]*\d)(?=\d*[a-f])(?:[\da-f]{7}|[\da-f]{40})|v\d+(?:[-.]\d+){1,2}|\d+\.\d+\.\d+|(?<=\b(?:attempt|build|pipeline|retry|rev|revision|run|try)-)\d+)(?=$|-)/g;
+
+/** A hash that was cut off to shorten the name, followed by five digits of the whole name's hash. */
+const CUT_HASH = /(?<=-)(?=[a-f]*\d)[\da-f]{12,}-[\da-f]{5,6}$/;
 
 /** A volume's name has a UUID too, but keeps it. */
 const UUID = /(?<=^|[-.])(?<!pvc-)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=$|[-.])/;
@@ -66,11 +69,14 @@ export function findPatterns(name: string, hints: NameHints): NamePatterns {
 
 function replaceProvenParts(name: string, { createdMs, generateName, isFromHelm }: NameHints): string {
   const start = generateName ? `${generateName}*` : name;
-  const pattern = start.replaceAll(TIMESTAMP, (text: string, ...groups: (string | undefined)[]) => {
-    const [seconds, year, month, day, minutes] = groups;
-    const epochMs = seconds === undefined ? Number(minutes) * 60_000 : Number(seconds) * 1_000;
-    return isNear(year === undefined ? epochMs : Date.parse(`${year}-${month}-${day}`), createdMs) ? "*" : text;
-  });
+  const replace = (text: string, ms: number): string => (isNear(ms, createdMs) ? "*" : text);
+  const pattern = start
+    .replaceAll(DATE_AND_TIME, (text: string, year: string, month: string, day: string) =>
+      replace(text, Date.parse(`${year}-${month}-${day}`)),
+    )
+    .replaceAll(EPOCH, (text: string, seconds: string | undefined, minutes: string) =>
+      replace(text, seconds === undefined ? Number(minutes) * 60_000 : Number(seconds) * 1_000),
+    );
   return isFromHelm && pattern === name ? name.replace(HELM_SUFFIX, "*") : pattern;
 }
 
@@ -86,7 +92,7 @@ function replaceVersions(pattern: string, { createdMs, runValues = [] }: NameHin
   // A single digit may equal an attempt's number by chance, as in the first try of `shard-1`.
   const labelled = runValues.filter((value) => value.length > 1 && /\d/.test(value));
   const unlabelled = labelled.reduce((rest, value) => `${rest}-`.replace(`-${value}-`, "-*-").slice(0, -1), undated);
-  return unlabelled.replaceAll(VERSION, "*");
+  return unlabelled.replace(CUT_HASH, "*").replaceAll(VERSION, "*");
 }
 
 /** Replaces the last word if it looks random. With `isAnywhere`, it goes on to the words before it. */

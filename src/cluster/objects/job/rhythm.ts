@@ -7,6 +7,7 @@ import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import type { CronJobFacts } from "../cronjob/cronjob.ts";
 import { latestMs } from "../cronjob/cronjob-run.ts";
+import { isRunOfCronJob } from "./job.ts";
 import type { RecordOfRuns } from "./run-record.ts";
 
 /** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
@@ -40,6 +41,18 @@ export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: nu
 /** Returns the grace of a Job without a schedule. A hook gets none, because a deployment has failed with it. */
 export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
   return record.lastSuccess && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
+}
+
+/** After this long without a result, frequent work has stopped. */
+export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
+
+/** A failure counts for at least this long. */
+export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
+
+/** Returns how long a failure counts if no schedule promises another run: a day, or until the work's usual next run is well overdue. */
+export function expectedWithinMs(job: DeepReadonly<Job>, record: RecordOfRuns): number {
+  const intervalMs = isRunOfCronJob(job) || isHook(job) ? 0 : record.usualIntervalMs();
+  return Number.isFinite(intervalMs) ? Math.max(INFO_AFTER_MS, 1.5 * intervalMs) : INFO_AFTER_MS;
 }
 
 /** Whether the runs in a record are frequent enough that a single failure may raise no alert. */

@@ -6,7 +6,10 @@
 // builds the same record from the Jobs that still exist.
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
-import { conditionOf, createdMs, finishedSince, hasFixedName, isRunOfCronJob } from "./job.ts";
+import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
+import { type FinishedRun, toFinishedRun } from "./finished-run.ts";
+import { type InputResult, maskedSinceMs, withInputOf } from "./input-results.ts";
+import { hasFixedName } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
 
 /** Enough to tell a usual interval from a pause, and to show a share of failures in steps of 5%. */
@@ -18,24 +21,12 @@ const MAX_FAILURES = 101;
 /** How many retry delays we keep. Failures are rare, so these are kept separately and outlive the recent runs. */
 const MAX_RETRIES = 5;
 
-/** A finished Job. Times are wall time in milliseconds. */
-export interface FinishedRun {
-  readonly job: string;
-  readonly createdMs: number;
-  readonly endMs: number;
-  readonly hasFailed: boolean;
-  /**
-   * A run counts as later than this one if it was created at or after this time. Overlapping Jobs may be parts of one
-   * run, so this is normally the end of the Job. Each Job of a CronJob is a run in itself, even if they overlap.
-   */
-  readonly laterFromMs: number;
-  /** Whether its finding outlives the Job. True if the Job has a TTL, or no owner that keeps a history. */
-  readonly isRemembered: boolean;
-  /**
-   * Whether another failed Job had the same name. If so, the name is fixed, however random it looks, and only a success
-   * with that name clears the failure.
-   */
-  readonly isRepeat?: boolean;
+/** Failures that go on although other runs succeed. */
+export interface LastingFailure {
+  /** Wall time in milliseconds. */
+  readonly sinceMs: number;
+  /** Such as "12 of the last 15 runs failed". */
+  readonly summary: string;
 }
 
 /** Failed runs in a row. Jobs that ran concurrently count as one run. */
@@ -54,21 +45,9 @@ export interface SavedRuns {
   readonly failures: readonly FinishedRun[];
   readonly lastSuccess?: FinishedRun | undefined;
   readonly retriesMs: readonly number[];
-}
-
-/** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
-export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
-  const endMs = finishedSince(job)?.sinceMs;
-  const startMs = createdMs(job);
-  if (endMs === undefined || Number.isNaN(startMs)) return undefined;
-  return {
-    job: job.metadata.name,
-    createdMs: startMs,
-    endMs,
-    hasFailed: conditionOf(job, "Failed") !== undefined,
-    laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
-    isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
-  };
+  /** What the runs before `recent` have shown. */
+  readonly earlier?: FailureShare | undefined;
+  readonly inputs?: readonly InputResult[] | undefined;
 }
 
 /**
@@ -87,6 +66,8 @@ export class RecordOfRuns implements SavedRuns {
   lastSuccess: FinishedRun | undefined;
   /** For each of the last streaks that a success has ended, the time from its first failure to the next result. */
   retriesMs: readonly number[] = [];
+  earlier: FailureShare = NO_RUNS;
+  inputs: readonly InputResult[] = [];
 
   /**
    * The last Job that we saw start, and whether it reused the name of the one before it. Cleared when a Job with that
@@ -99,7 +80,9 @@ export class RecordOfRuns implements SavedRuns {
   }
 
   /** Takes over what an earlier process has saved. Call it before any Job is added. */
-  restore({ recent, failures, lastSuccess, retriesMs }: SavedRuns): void {
+  restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputs = [] }: SavedRuns): void {
+    this.earlier = earlier;
+    this.inputs = inputs;
     this.recent = recent;
     this.failures = failures;
     this.lastSuccess = lastSuccess;
@@ -142,7 +125,42 @@ export class RecordOfRuns implements SavedRuns {
     if (run.hasFailed && hasFixedName(job)) this.noteStart(job);
     if (run.hasFailed) this.#addFailure(run, mayHideFixedName(job));
     else this.#addSuccess(run);
-    this.recent = [...this.recent, run].sort(byEnd).slice(-MAX_RECENT);
+    const runs = [...this.recent, run].sort(byEnd);
+    this.earlier = withRuns(this.earlier, runs.slice(0, -MAX_RECENT));
+    this.recent = runs.slice(-MAX_RECENT);
+    this.inputs = withInputOf(run, this.inputs);
+  }
+
+  /** Returns what to save. It has only the last few runs, because `earlier` sums up the others. */
+  toSaved(count: number): SavedRuns {
+    const { key, recent, failures, lastSuccess, retriesMs, inputs } = this;
+    const earlier = withRuns(this.earlier, recent.slice(0, -count));
+    return {
+      key,
+      recent: recent.slice(-count),
+      failures,
+      lastSuccess,
+      retriesMs,
+      earlier,
+      ...(inputs.some(({ failingSinceMs }) => failingSinceMs !== undefined) && { inputs }),
+    };
+  }
+
+  /** Returns undefined unless this is the last failure of an input that keeps failing between the successes of others. */
+  failureOfInput(run: FinishedRun): LastingFailure | undefined {
+    const sinceMs = maskedSinceMs(run, this.inputs);
+    const summary = "Jobs with this command, environment and node keep failing, while others succeed";
+    return sinceMs === undefined ? undefined : { sinceMs, summary };
+  }
+
+  /** Returns undefined unless this is the last failure of a spell with successes in between. An outage ends with its first success. */
+  spellOfFailures(run: FinishedRun): LastingFailure | undefined {
+    const last = this.recent.findLast(({ hasFailed }) => hasFailed);
+    if (last && byEnd(last, run) > 0) return undefined;
+    const share = withRuns(this.earlier, this.recent);
+    const { spell, results } = share;
+    if (spell?.kind !== "mixed" || !results.includes(run.endMs)) return undefined;
+    return { sinceMs: spell.sinceMs, summary: `${countFailures(share)} of the last ${results.length} runs failed` };
   }
 
   #addFailure(run: FinishedRun, mayBeFixed: boolean): void {

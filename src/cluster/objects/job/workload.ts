@@ -134,10 +134,15 @@ function selectLastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, s
       if (value === shownName || `${value}-*` === shownName) return [];
       const shortKey = key.slice(key.indexOf("/") + 1);
       const namesSubject = shortKey.split(/[-._]/).some((word) => SUBJECT.test(word));
-      const repeatsName = value.split(/[-._]/).some((word) => generated.has(word));
+      const repeatsName = value.split(/[-._]/).some((word) => generated.has(word) || isCutOff(word, generated));
       return repeatsName && !namesSubject ? [] : `${shortKey}=${value}`;
     })
     .toSorted(compareText);
+}
+
+/** Whether the name has the start of this long hash. */
+function isCutOff(word: string, generated: ReadonlySet<string>): boolean {
+  return generated.values().some((part) => part.length >= 12 && word.startsWith(part));
 }
 
 function joinKey(owner: string, parts: readonly string[]): string {

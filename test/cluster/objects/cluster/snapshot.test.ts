@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ClusterSnapshot } from "../../../../src/cluster/objects/index.ts";
+import { ClusterSnapshot, findLaterSuccess } from "../../../../src/cluster/objects/index.ts";
 import { type Job, resources } from "../../../../src/library/kube/index.ts";
 import { at, job, evaluateJob, meta } from "../../builders.ts";
 import { TestCluster } from "../../test-cluster.ts";
@@ -83,5 +83,18 @@ describe("the runs of a CronJob", () => {
     });
     expect(looksAfterEach[0]).toBeGreaterThanOrEqual(MANY);
     expect(looksAfterEach.at(-1)).toBe(looksAfterEach[0]);
+  });
+
+  it.each([
+    [3, "c-2"],
+    [4, undefined],
+  ])("that hang %i times are made up for by %s", (count, expected) => {
+    const cluster = new TestCluster();
+    const owned = { ownerReferences: [...ownerReferences] };
+    const runs = Array.from({ length: count }, (_, each) => job({ metadata: meta(`c-1${each}`, owned) }));
+    const metadata = meta("c-2", { ...owned, creationTimestamp: "2026-01-02T03:09:00Z" });
+    const done = job({ metadata, status: { conditions: [{ type: "Complete", status: "True" }] } });
+    for (const run of [...runs, done]) cluster.set(resources.jobs, run);
+    expect(runs.map((run) => findLaterSuccess(run, cluster)?.job)).toEqual(runs.map(() => expected));
   });
 });

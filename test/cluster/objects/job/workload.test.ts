@@ -4,6 +4,7 @@ import type { Job, ObjectMeta } from "../../../../src/library/kube/index.ts";
 import { at, job, meta } from "../../builders.ts";
 
 const UUID = "2cb85f3f-4a24-439a-9d99-8017f5e2fc57";
+const HASH = "3fa9c01d".repeat(7);
 const SECONDS = at(0) / 1_000;
 const HELM = { labels: { "app.kubernetes.io/managed-by": "Helm" } };
 const AIRFLOW = { labels: { task_id: "load", run_id: "scheduled-1", try_number: "2" } };
@@ -27,6 +28,8 @@ describe("the workload of a Job", () => {
     ["run-x7k2p", { generateName: "run-", labels: { task: "payroll", "build-number": "7" } }, "Job/run-*/task=payroll", "proven"],
     [`maintain-${at(0)}`, { labels: { "velero.io/repo-name": "wiki" } }, "Job/maintain-*/repo-name=wiki", "proven"],
     [`sync-48210-${SECONDS}`, {}, "Job/sync-48210-*", "proven"],
+    [`sync-1002-${SECONDS}`, {}, "Job/sync-1002-*", "proven"],
+    [`apply-on-n2-with-${HASH.slice(0, 26)}-4be71`, { labels: { "plan/agents": HASH } }, "Job/apply-on-n2-with-*", "guessed"],
     [`backup-pvc-${UUID}`, {}, `Job/backup-pvc-${UUID}`, "proven"],
     [`shop-3fa9c01-presync-${SECONDS}`, {}, "Job/shop-*-presync-*", "guessed"],
     [`buildkite-${UUID}`, { labels: { "buildkite.com/job-uuid": UUID } }, "Job/buildkite-*", "guessed"],

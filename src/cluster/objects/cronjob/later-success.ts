@@ -1,0 +1,27 @@
+import { type DeepReadonly, isFinishedJob, type Job } from "../../../library/kube/index.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
+import { createdMs, isDeleting, isRunOfCronJob } from "../job/job.ts";
+import { historyAround, jobsOfWorkload } from "../job/run-history.ts";
+import type { CronJobRun } from "./cronjob-run.ts";
+
+/** This many stuck runs of a CronJob are a problem even if later runs succeed, because their pods never end. */
+const PILE = 4;
+
+/**
+ * Returns a later run of the same CronJob that has succeeded. The stuck run is then no longer urgent, because its work is done. Returns
+ * undefined for Jobs that have finished or are being deleted: what remains of them is a problem whatever a later run did. The
+ * same goes for runs that pile up.
+ */
+export function findLaterSuccess(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): CronJobRun | undefined {
+  if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
+  const { newestSuccess } = historyAround(job, cluster);
+  const successMs = Date.parse(newestSuccess?.createdAt ?? "");
+  const isOvertaken = (run: DeepReadonly<Job>): boolean =>
+    !isFinishedJob(run) && !isDeleting(run) && successMs > createdMs(run);
+  if (!isOvertaken(job)) return undefined;
+  if (!job.status.active) return newestSuccess;
+  const withPods = jobsOfWorkload(job, cluster)
+    .values()
+    .filter((run) => run.status.active && isOvertaken(run));
+  return withPods.take(PILE).toArray().length < PILE ? newestSuccess : undefined;
+}

@@ -1,0 +1,42 @@
+import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
+import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
+import { annotatedWorkload } from "./workload.ts";
+
+/** A finished Job. Times are wall time in milliseconds. */
+export interface FinishedRun {
+  readonly job: string;
+  readonly createdMs: number;
+  readonly endMs: number;
+  readonly hasFailed: boolean;
+  /**
+   * A run counts as later than this one if it was created at or after this time. Overlapping Jobs may be parts of one
+   * run, so this is normally the end of the Job. Each Job of a CronJob is a run in itself, even if they overlap.
+   */
+  readonly laterFromMs: number;
+  /** Whether its finding outlives the Job. True if the Job has a TTL, or no owner that keeps a history. */
+  readonly isRemembered: boolean;
+  /**
+   * Whether another failed Job had the same name. If so, the name is fixed, however random it looks, and only a success
+   * with that name clears the failure.
+   */
+  readonly isRepeat?: boolean;
+  /** The Job's `inputHash`, unless a CronJob or an annotation says that all Jobs of the workload do the same work. */
+  readonly input?: number;
+}
+
+/** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
+export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
+  const endMs = finishedSince(job)?.sinceMs;
+  const startMs = createdMs(job);
+  if (endMs === undefined || Number.isNaN(startMs)) return undefined;
+  const input = isRunOfCronJob(job) || annotatedWorkload(job) ? undefined : job.spec.inputHash;
+  return {
+    job: job.metadata.name,
+    createdMs: startMs,
+    endMs,
+    hasFailed: conditionOf(job, "Failed") !== undefined,
+    laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
+    isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
+    ...(input !== undefined && { input }),
+  };
+}

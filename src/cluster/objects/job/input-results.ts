@@ -1,0 +1,80 @@
+// Notices a subject that keeps failing while its neighbors succeed.
+//
+// Three sites are backed up in turn, by Jobs that differ only in an environment variable, and the second always fails.
+// The third's success seems to make up for that, until the same input fails again. From then on, only its own success
+// counts, or that of an input that we haven't seen before, which may be the corrected Job.
+import type { FinishedRun } from "./finished-run.ts";
+
+/** The inputs whose last run is the oldest are forgotten first, but a failing one only after all others. */
+const MAX_INPUTS = 128;
+
+/** Enough to show how often an input runs. */
+const MAX_ENDS = 4;
+
+/** A subject that has missed this many of its usual runs while the others go on has been removed. */
+const MISSED_RUNS = 3;
+
+/** The results of the Jobs with one `inputHash`. Times are wall time in milliseconds. */
+export interface InputResult {
+  readonly input: number;
+  /** When its first and its last runs ended, the oldest first. */
+  readonly firstMs: number;
+  readonly endsMs: readonly number[];
+  readonly successMs?: number | undefined;
+  /** When it first failed after `successMs`. */
+  readonly failingSinceMs?: number | undefined;
+  /** Whether another recurring input has succeeded between two of its current failures. */
+  readonly isMasked?: boolean | undefined;
+}
+
+/** Adds a run. Runs may come in any order, and more than once. */
+export function withInputOf(run: FinishedRun, all: readonly InputResult[]): readonly InputResult[] {
+  const { input, endMs } = run;
+  if (input === undefined) return all;
+  const others = all.filter((other) => other.input !== input);
+  const before = all.find((other) => other.input === input) ?? { input, firstMs: endMs, endsMs: [] };
+  const endsMs = [...new Set([...before.endsMs, endMs])].sort((a, b) => a - b).slice(-MAX_ENDS);
+  const result = { ...before, firstMs: Math.min(before.firstMs, endMs), endsMs, ...outcomeOf(run, before, endsMs) };
+  const updated = [...others, result].map((one) => withMasking(one, one === result ? others : [result]));
+  if (updated.length <= MAX_INPUTS) return updated;
+  const oldest = updated.findIndex(({ isMasked }) => !isMasked);
+  return updated.toSpliced(Math.max(0, oldest), 1);
+}
+
+function outcomeOf(
+  { endMs, hasFailed }: FinishedRun,
+  { successMs = 0, failingSinceMs }: InputResult,
+  endsMs: readonly number[],
+): Partial<InputResult> {
+  if (endMs < successMs) return {};
+  if (hasFailed) return { failingSinceMs: Math.min(failingSinceMs ?? endMs, endMs) };
+  if (endMs < (failingSinceMs ?? 0)) return { successMs: endMs };
+  return { successMs: endMs, failingSinceMs: endsMs.find((ms) => ms > endMs), isMasked: undefined };
+}
+
+function withMasking(result: InputResult, others: readonly InputResult[]): InputResult {
+  const { failingSinceMs, isMasked } = result;
+  if (failingSinceMs === undefined || isMasked) return result;
+  const isBetween = (ms: number): boolean => ms > failingSinceMs && ms < lastEndOf(result);
+  const successesOf = (other: InputResult): readonly number[] =>
+    other.endsMs.filter((ms) => ms === other.successMs || (other.successMs !== undefined && !other.failingSinceMs));
+  // If each run has its own input, two of them may have the same hash by chance, but their neighbors don't repeat.
+  const masks = (other: InputResult): boolean => other.endsMs.length > 1 && successesOf(other).some(isBetween);
+  return others.some(masks) ? { ...result, isMasked: true } : result;
+}
+
+/** Returns since when the input of a failed run has been failing, if this is its last run and no success makes up for it. */
+export function maskedSinceMs(run: FinishedRun, all: readonly InputResult[]): number | undefined {
+  const own = all.find(({ input }) => input === run.input);
+  if (!own?.isMasked || lastEndOf(own) !== run.endMs) return undefined;
+  const longestGapMs = Math.max(...own.endsMs.map((ms, index) => ms - (own.endsMs[index - 1] ?? ms)));
+  const isOver = all.some((other) => {
+    const mayBeCorrected = other.firstMs > run.endMs && other.successMs !== undefined;
+    return mayBeCorrected || lastEndOf(other) > run.endMs + MISSED_RUNS * longestGapMs;
+  });
+  return isOver ? undefined : own.failingSinceMs;
+}
+
+function lastEndOf({ endsMs }: InputResult): number {
+  return endsMs.at(-1) ?? 0;
+}

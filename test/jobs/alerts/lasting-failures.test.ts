@@ -1,0 +1,147 @@
+// Failures that a success, a deletion or a restart must not hide, each beside its healthy twin.
+import { readFileSync } from "node:fs";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { rfc3339 } from "../../../src/cluster/findings/index.ts";
+import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
+import { type Exporter, startExporter } from "../../sidecar/stories/exporter.ts";
+import { MINUTE } from "../../sidecar/stories/workloads.ts";
+
+let cluster: EmbeddedCluster;
+let exporter: Exporter;
+let stateDir: string;
+
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  stateDir = folderOf({});
+  exporter = startExporter(cluster, [], stateDir);
+  await wait(1);
+});
+afterEach(async () => {
+  await exporter.stop();
+  await cluster[Symbol.asyncDispose]();
+});
+
+async function wait(minutes: number): Promise<void> {
+  await cluster.settle({ advance: minutes * MINUTE });
+}
+
+async function restart(): Promise<void> {
+  await exporter.stop();
+  exporter = startExporter(cluster, [], stateDir);
+  await wait(0.1);
+}
+
+interface Run {
+  readonly fails: boolean;
+  readonly site?: string;
+  readonly metadata?: Partial<ObjectMeta>;
+  /** Minutes from its end to its deletion, and to the next run. */
+  readonly deletedAfter?: number;
+  readonly pause?: number;
+}
+
+/** Adds a Job that has just finished, and returns whether there's an alert when the next one is due. */
+async function run({ fails, site, metadata = { generateName: "sync-" }, deletedAfter, pause = 5 }: Run) {
+  const containers = [{ name: "main", image: "work", env: site ? [{ name: "SITE", value: site }] : [] }];
+  const lastTransitionTime = rfc3339(cluster.clock.now());
+  const job = cluster.objects.create(resources.jobs, {
+    metadata,
+    spec: { template: { spec: { restartPolicy: "Never", containers } } },
+    status: { conditions: [{ type: fails ? "Failed" : "Complete", status: "True", lastTransitionTime }] },
+  });
+  await wait(deletedAfter ?? 0);
+  if (deletedAfter !== undefined) cluster.objects.delete(resources.jobs, job.metadata.name);
+  await wait(pause - (deletedAfter ?? 0));
+  return hasAlert();
+}
+
+async function hasAlert(): Promise<boolean> {
+  return /^stalewatch_finding_alert_since/m.test(await exporter.scrape());
+}
+
+/** Plays `x` as a failure, `.` as a success and `|` as a restart. Returns `!` for each run that an alert follows, or else `-`. */
+async function play(results: string, settings: (index: number) => Partial<Run> = () => ({})): Promise<string> {
+  let alerts = "";
+  let index = 0;
+  for (const result of results) {
+    if (result === "|") await restart();
+    else alerts += (await run({ fails: result === "x", ...settings(index++) })) ? "!" : "-";
+  }
+  return alerts;
+}
+
+describe("frequent work", () => {
+  it.each([
+    ["stays quiet if it fails now and then", "..x...xx....x..x...x.x..", "------------------------"],
+    ["alerts once if most runs fail", "..xxx.xxx.xxx.xxx.x.", "--------------!!!!!!"],
+    ["remembers its results over restarts", "..xxx.xxx.|xxx.xxx|.x.", "--------------!!!!!!"],
+    ["ends that alert when it has recovered", "..x.xx.xxx.xx.xx............", "---------------!!!!!!!!!!!!-"],
+    ["ends the alert about an outage with its first success", "..xxxxxxxxxxxx..x..", "------!!!!!!!!-----"],
+    ["alerts at once if the outage goes on after a success", "..xxxxxxx.x.x", "------!!!-!!!"],
+  ])("%s", async (_, results, expected) => {
+    expect(await play(results)).toBe(expected);
+  });
+
+  it("says how often it fails, until it stops running", async () => {
+    await play("..xxx.xxx.xxx.xxx.");
+    const { message, keepsFailing } = exporter.problems()[0]?.finding ?? {};
+    expect([message, keepsFailing]).toEqual([expect.stringMatching(/\. 12 of the last 16 runs failed$/), true]);
+    await wait(60);
+    expect(await hasAlert()).toBe(false);
+  });
+
+  it("is not rare work, whose alert ends with each success", async () => {
+    expect(await play("xxx.xxx.xxx.xxx.", () => ({ pause: 60 }))).toBe("!!!-!!!-!!!-!!!-");
+  });
+});
+
+const inTurn = (index: number): Partial<Run> => ({ site: `site-${index % 3}`, pause: 10 });
+
+describe("sites that are backed up in turn", () => {
+  it.each([
+    ["raise one alert if the second keeps failing", "....x..x..x.", "-------!!!!!"],
+    ["remember that over a restart", "....x..x.|.x.", "-------!!!!!"],
+    ["end it with that site's success", "....x..x....", "-------!!!--"],
+    ["stay quiet if each fails once", "....x...x...x..", "---------------"],
+  ])("%s", async (_, results, expected) => {
+    expect(await play(results, inTurn)).toBe(expected);
+  });
+
+  it("end it when a new input succeeds, and raise it again if the old one still fails", async () => {
+    await play("....x..x.", inTurn);
+    expect(await run({ fails: false, site: "corrected" })).toBe(false);
+    expect(await run({ fails: true, site: "site-1" })).toBe(true);
+  });
+
+  it("end it when the site has missed three runs", async () => {
+    await play("....x..x", inTurn);
+    expect(await play("..........", () => inTurn(0))).toBe("!!!!!!!!!-");
+  });
+
+  it("are one input if the annotation says so", async () => {
+    const metadata = { generateName: "sync-", annotations: { "stalewatch.dev/workload": "sync" } };
+    expect(await play("....x..x..x.", (index) => ({ ...inTurn(index), metadata }))).toBe("------------");
+  });
+
+  it("leave only a short hash in the state file", async () => {
+    await play("....x..x", inTurn);
+    await restart();
+    const saved = readFileSync(`${stateDir}/observed-states.json`, "utf8");
+    expect(saved).toMatch(/"input":\d{1,4},/);
+    expect(saved).not.toContain("site-1");
+  });
+});
+
+describe("Jobs that are deleted a minute after they fail", () => {
+  const hook = { name: "migrate", annotations: { "helm.sh/hook": "pre-upgrade" } };
+
+  it.each([
+    ["alert if every run fails", { generateName: "sync-" }, "..xxxx|x.", "----!!!-"],
+    ["alert if they are a hook", hook, "x|x.", "!!-"],
+    ["end the alert about a one-off Job, unless it fails a third time", { name: "migrate" }, "xxx", "--!"],
+  ])("%s", async (_, metadata, results, expected) => {
+    expect(await play(results, () => ({ metadata, deletedAfter: 1, pause: 10 }))).toBe(expected);
+  });
+});
