@@ -88,13 +88,12 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 	return page, nil
 }
 
-// hasOrderedVersions looks at the list and at its first object.
+// hasOrderedVersions looks at the first object. An empty list proves nothing, and leaves it to the first event.
 func hasOrderedVersions(page runtime.Object) bool {
-	list, err := meta.ListAccessor(page)
-	isOrdered := err == nil && parseVersion(list.GetResourceVersion()) > 0
+	isOrdered := true
 	_ = meta.EachListItem(page, func(item runtime.Object) error {
 		first, isObject := item.(metav1.Object)
-		isOrdered = isOrdered && isObject && versionOf(first) > 0
+		isOrdered = isObject && versionOf(first) > 0
 		return io.EOF
 	})
 	return isOrdered

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-func TestVersionsHaveNoOrderUnlessTheListAndItsObjectsHaveNumbers(t *testing.T) {
-	for versions, expected := range map[[2]string]bool{{"7", "5"}: true, {"", "5"}: false, {"7", "abc.5"}: false} {
+func TestVersionsHaveNoOrderUnlessTheObjectsHaveNumbers(t *testing.T) {
+	for versions, expected := range map[[2]string]bool{{"7", "5"}: true, {"", "5"}: true, {"7", "abc.5"}: false} {
 		page := &corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: versions[0]}, Items: []corev1.ConfigMap{*withVersion("a", versions[1])}}
 		if hasOrderedVersions(page) != expected {
 			t.Errorf("%v have an order: %v", versions, !expected)
