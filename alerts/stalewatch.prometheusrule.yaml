@@ -346,17 +346,14 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ with printf `time() * stalewatch_finding_alert_info{cluster=%q, namespace=%q,
-              owner_kind=%q, owner_name=%q, work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
-              $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with
-              sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if and .job_name (eq .owner_kind "Job") }}{{
-              .job_name }}{{ else }}{{ .owner_name }}{{ end }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ or
-              .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-              .first_message }}. First cause: {{ . }}{{ end }}{{ if and .job_name (ne .owner_kind "Job") }}. Job: {{
-              .job_name }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
-              else }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} is stuck: {{ $labels.check
-              }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
-              }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "is
+              stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}.
+              First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
               stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
@@ -380,17 +377,14 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ with printf `time() * stalewatch_finding_alert_info{cluster=%q, namespace=%q,
-              owner_kind=%q, owner_name=%q, work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
-              $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with
-              sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if and .job_name (eq .owner_kind "Job") }}{{
-              .job_name }}{{ else }}{{ .owner_name }}{{ end }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ or
-              .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-              .first_message }}. First cause: {{ . }}{{ end }}{{ if and .job_name (ne .owner_kind "Job") }}. Job: {{
-              .job_name }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
-              else }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} has failed: {{
-              $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s"
-              }} UTC){{ end }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "has
+              failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}.
+              First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
               stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
@@ -413,17 +407,14 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ with printf `time() * stalewatch_finding_alert_info{cluster=%q, namespace=%q,
-              owner_kind=%q, owner_name=%q, work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
-              $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with
-              sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if and .job_name (eq .owner_kind "Job") }}{{
-              .job_name }}{{ else }}{{ .owner_name }}{{ end }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ or
-              .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-              .first_message }}. First cause: {{ . }}{{ end }}{{ if and .job_name (ne .owner_kind "Job") }}. Job: {{
-              .job_name }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
-              else }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} is stuck: {{ $labels.check
-              }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
-              }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
+              check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
+              $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "is
+              stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}.
+              First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
               stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,

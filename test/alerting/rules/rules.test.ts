@@ -395,7 +395,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
 
   it.each([
     ["CronJob", "report", "CronJob shop/report has failed: exited with code 1. Job: report-x7k2p"],
-    ["Job", "report-*", "Job shop/report-x7k2p has failed: exited with code 1"],
+    ["Job", "report-*", "Job shop/report-* has failed: exited with code 1. Job: report-x7k2p"],
   ])("names the failed Job of %s %s", (owner_kind, owner_name, summary) => {
     const failed = stuck({ check: "job-failed", owner_kind, owner_name });
     const { finding, message } = withMessage(failed, "exited with code 1");
