@@ -19,7 +19,7 @@ export function recordOfWork(job: DeepReadonly<Job>, cluster: ClusterView): Reco
   return cluster.recordOf(job, workloadOf(job).key);
 }
 
-type Lasting = LastingFailure & Pick<RawFinding, "alertsFromMs" | "untilMs">;
+type LastingWithWait = LastingFailure & Pick<RawFinding, "alertsFromMs" | "untilMs">;
 
 /** Returns why later successes don't make up for this failure: its input keeps failing, or frequent work mostly does. */
 export function findLasting(
@@ -27,7 +27,7 @@ export function findLasting(
   run: FinishedRun,
   cluster: ClusterView,
   now: number,
-): Lasting | undefined {
+): LastingWithWait | undefined {
   const record = recordOfWork(job, cluster);
   const ofInput = record.failureOfInput(run);
   const lasting = ofInput ?? record.spellOfFailures(run);
@@ -47,7 +47,7 @@ export function findLasting(
 }
 
 export function describeLasting(
-  { summary, ...times }: Lasting,
+  { summary, ...times }: LastingWithWait,
   { message }: Pick<RawFinding, "message">,
 ): Partial<RawFinding> {
   return {

@@ -7,7 +7,7 @@ import { isStopped, ruledOutLines } from "./stopped.ts";
 /** The length of each list of objects. */
 const MAX_OBJECTS = 10;
 
-type ListedObject = PageController["waitingObjects" | "loops"][number];
+type ObjectOnPage = PageController["waitingObjects" | "loops"][number];
 
 export function matchesController(page: Pick<Page, "view">, controller: PageController): boolean {
   const objects = [...controller.waitingObjects, ...controller.loops];
@@ -16,7 +16,7 @@ export function matchesController(page: Pick<Page, "view">, controller: PageCont
   return (isEverywhere && matches(page, textOf(controller))) || objects.some(objectMatcher(page, controller));
 }
 
-export function objectLabel({ kind, namespace, name }: ListedObject): string {
+export function objectLabel({ kind, namespace, name }: ObjectOnPage): string {
   return `${kind} ${namespace && `${namespace}/`}${name}`;
 }
 
@@ -35,7 +35,7 @@ export function cutControllers(all: ControllersState["controllers"], view: View)
   return { ...all, listed };
 }
 
-function objectMatcher(page: Pick<Page, "view">, controller: PageController): (object: ListedObject) => boolean {
+function objectMatcher(page: Pick<Page, "view">, controller: PageController): (object: ObjectOnPage) => boolean {
   const text = textOf(controller);
   return (object) =>
     isInNamespace(page, object.namespace) &&

@@ -37,7 +37,7 @@ describe("the remaining objects", () => {
 
   it("are states of the step, with the last write of the program", () => {
     const writes = [written("created", "a"), written("changed", "a"), written("changed", "a", BY_SCENARIO)];
-    const state = { status: [], message: "", failed: false };
+    const state = { status: [], message: "", failed: false, unfinished: false };
     expect(factsOf("remains", [entry("a")], { writes })).toEqual([
       { kind: "remains", resource: "tasks", name: "a", step: STEP, write: writes[1], state, isSample: false },
     ]);
