@@ -42,6 +42,8 @@ export function findLasting(
   const alertsFromMs = lasting.sinceMs + graceMs;
   const last = record.recent.at(-1) ?? run;
   if (last.hasFailed) return { ...lasting, alertsFromMs };
+  // The failures ended within the grace, so don't alert while the successes add up.
+  if (run.endMs < alertsFromMs) return undefined;
   const untilMs = last.endMs + STOPPED_AFTER_MS;
   return now < untilMs ? { ...lasting, alertsFromMs, untilMs } : undefined;
 }

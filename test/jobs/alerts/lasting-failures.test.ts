@@ -92,6 +92,17 @@ describe("frequent work", () => {
     expect(await hasAlert()).toBe(false);
   });
 
+  it("stays quiet after a short outage with an uneven recovery", async () => {
+    const results = "..xxxxxx.x............";
+    expect(await play(results, () => ({ pause: 2 }))).toBe("-".repeat(results.length));
+  });
+
+  it("doesn't alert again when it succeeds after a long pause", async () => {
+    expect(await play("..xxxxxxx.x.")).toMatch(/!$/);
+    await wait(70);
+    expect(await play("..x.")).toBe("----");
+  });
+
   it("is not rare work, whose alert ends with each success", async () => {
     expect(await play("xxx.xxx.xxx.xxx.", () => ({ pause: 60 }))).toBe("!!!-!!!-!!!-!!!-");
   });

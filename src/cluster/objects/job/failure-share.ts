@@ -3,7 +3,7 @@
 // Suppose that four out of five runs of a five-minute CronJob fail. It never goes long without a success, but most of
 // its work isn't done. So a spell of failures begins when half of the recent runs have failed, and a single success
 // doesn't end it. The spell begins and ends at different shares, because otherwise its alert would come and go.
-import type { FinishedRun } from "./finished-run.ts";
+import { type FinishedRun, STOPPED_AFTER_MS } from "./finished-run.ts";
 
 const WINDOW = 20;
 const FAILURES_TO_BEGIN = 10;
@@ -37,7 +37,9 @@ export function countFailures({ results }: Pick<FailureShare, "results">): numbe
   return results.filter(isFailure).length;
 }
 
-function withRun(before: FailureShare, { endMs, hasFailed }: FinishedRun): FailureShare {
+function withRun(share: FailureShare, { endMs, hasFailed }: FinishedRun): FailureShare {
+  // After a long gap, the work has either stopped in between, or the Jobs of its successes are gone.
+  const before = endMs - share.untilMs > STOPPED_AFTER_MS ? NO_RUNS : share;
   const all = [...before.results, hasFailed ? endMs : SUCCESS].slice(-WINDOW);
   const results = all.some(isFailure) ? all.slice(all.findIndex(isFailure)) : [];
   if (hasFailed) return { untilMs: endMs, results, spell: spellAfterFailure(before.spell, results) };

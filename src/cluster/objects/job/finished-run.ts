@@ -2,6 +2,12 @@ import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
 
+/** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
+export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
+
+/** After this long without a result, frequent work has stopped. */
+export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
+
 /** A finished Job. Times are wall time in milliseconds. */
 export interface FinishedRun {
   readonly job: string;

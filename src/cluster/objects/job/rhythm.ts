@@ -7,11 +7,9 @@ import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import type { CronJobFacts } from "../cronjob/cronjob.ts";
 import { latestMs } from "../cronjob/cronjob-run.ts";
+import { MAX_FREQUENT_INTERVAL_MS } from "./finished-run.ts";
 import { isRunOfCronJob } from "./job.ts";
 import type { RecordOfRuns } from "./run-record.ts";
-
-/** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
-const MAX_FREQUENT_INTERVAL_MS = 31 * 60_000;
 
 /**
  * A lasting failure must notify within 35 minutes. That leaves ten for a scrape, a rule evaluation, the rule's `for` of two minutes, and
@@ -42,9 +40,6 @@ export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: nu
 export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
   return record.lastSuccess && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
 }
-
-/** After this long without a result, frequent work has stopped. */
-export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
 
 /** A failure counts for at least this long. */
 export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
