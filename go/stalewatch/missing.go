@@ -17,7 +17,7 @@ type missingWrite struct {
 	informer *informer
 	scope    *scope
 	since    time.Time
-	// previous is what the store had when the response arrived, and result is the object in the response. Each is nil if
+	// previous is what reads showed when the response arrived, and result is the object in the response. Each is nil if
 	// it's unknown, or if no read waits for the write.
 	previous *candidate
 	result   *candidate
@@ -173,8 +173,12 @@ func (i *informer) expect(write write, before, cached metav1.Object) *missingWri
 		missing.object = nil
 		return missing
 	}
-	if previous, isCached := cached.(client.Object); isCached {
-		missing.previous = &candidate{Object: previous}
+	pending, _ := i.overlay.lookUp(write.key)
+	switch shown := pending.resolve(cached).(type) {
+	case *candidate:
+		missing.previous = shown
+	case client.Object:
+		missing.previous = &candidate{Object: shown}
 	}
 	if result := i.decodeResponse(write); result != nil {
 		missing.result = &candidate{Object: result}

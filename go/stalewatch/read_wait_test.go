@@ -3,6 +3,7 @@ package stalewatch
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -272,5 +273,24 @@ func TestAMappingFunctionDoesNotWait(t *testing.T) {
 	defer followed.mu.Unlock()
 	if followed.missing[o.request("a").String()][0].ended != nil {
 		t.Error("the mapping function has waited")
+	}
+}
+
+func TestAListWaitsForAWriteToAnObjectThatOnlyTheOverlayLetsMatch(t *testing.T) {
+	t.Parallel()
+	idle := overlaidInformer()
+	idle.cluster.delaysReads = true
+	idle.put(t, withVersion("a", "2", "gold"))
+	relabeled := withVersion("a", "3", "gold", "draining")
+	relabeled.SetGroupVersionKind(idle.cachedType.GroupVersionKind)
+	if !idle.send(http.MethodPut, "a")(relabeled) {
+		t.Fatal("reads don't show the new label")
+	}
+	idle.await(parseWrites(http.MethodPost, target{name: "a", subresource: "eviction"}, nil, nil), idle.get("a"))
+	for label, expected := range map[string]int{"draining": 1, "other": 0} {
+		read := cachedRead{options: (&client.ListOptions{}).ApplyOptions([]client.ListOption{client.HasLabels{label}})}
+		if actual := len(read.affectingWrites(idle)); actual != expected {
+			t.Errorf("a List with the label %q waits for %d writes, expected %d", label, actual, expected)
+		}
 	}
 }
