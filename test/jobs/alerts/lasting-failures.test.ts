@@ -136,6 +136,11 @@ describe("sites that are backed up in turn", () => {
     expect(await play("....x..x..x.", (index) => ({ ...inTurn(index), metadata }))).toBe("------------");
   });
 
+  it("are not the versions of a hook, whose rollback ends the alert", async () => {
+    const metadata = { generateName: "migrate-", annotations: { "helm.sh/hook": "pre-upgrade" } };
+    expect(await play(".x.x.", (index) => ({ site: `v${index % 2}`, metadata }))).toBe("-!-!-");
+  });
+
   it("leave only a short hash in the state file", async () => {
     await play("....x..x", inTurn);
     await restart();

@@ -1,4 +1,5 @@
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
+import { isHook } from "../causes/hooks.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
 
@@ -26,7 +27,7 @@ export interface FinishedRun {
    * with that name clears the failure.
    */
   readonly isRepeat?: boolean;
-  /** The Job's `inputHash`, unless a CronJob or an annotation says that all Jobs of the workload do the same work. */
+  /** The Job's `inputHash`, unless all Jobs of its workload are known to do the same work. */
   readonly input?: number;
 }
 
@@ -35,7 +36,8 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
   const endMs = finishedSince(job)?.sinceMs;
   const startMs = createdMs(job);
   if (endMs === undefined || Number.isNaN(startMs)) return undefined;
-  const input = isRunOfCronJob(job) || annotatedWorkload(job) ? undefined : job.spec.inputHash;
+  // A hook's input is its version, and a rollback to an earlier one is a repair.
+  const input = isRunOfCronJob(job) || isHook(job) || annotatedWorkload(job) ? undefined : job.spec.inputHash;
   return {
     job: job.metadata.name,
     createdMs: startMs,

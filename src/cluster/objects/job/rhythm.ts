@@ -44,10 +44,15 @@ export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): num
 /** A failure counts for at least this long. */
 export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
 
-/** Returns how long a failure counts if no schedule promises another run: a day, or until the work's usual next run is well overdue. */
-export function expectedWithinMs(job: DeepReadonly<Job>, record: RecordOfRuns): number {
-  const intervalMs = isRunOfCronJob(job) || isHook(job) ? 0 : record.usualIntervalMs();
-  return Number.isFinite(intervalMs) ? Math.max(INFO_AFTER_MS, 1.5 * intervalMs) : INFO_AFTER_MS;
+/**
+ * Returns how long a failure counts if no schedule promises another run: a day, or until the next run of regular work is
+ * well overdue. A generated name that comes up again by chance doesn't do so at equal intervals.
+ */
+export function expectedWithinMs(job: DeepReadonly<Job>, { recent }: RecordOfRuns): number {
+  const [first = Number.NaN, second = Number.NaN, third = Number.NaN] = recent.slice(-3).map((run) => run.createdMs);
+  const intervalMs = third - second;
+  const isRegular = Math.abs(second - first - intervalMs) <= 0.02 * intervalMs;
+  return isRegular && !isRunOfCronJob(job) ? Math.max(INFO_AFTER_MS, 1.5 * intervalMs) : INFO_AFTER_MS;
 }
 
 /** Whether the runs in a record are frequent enough that a single failure may raise no alert. */

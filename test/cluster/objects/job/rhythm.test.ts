@@ -7,6 +7,7 @@ const DAY = 86_400;
 
 it.each([
   ["weekly work counts until its next run is overdue", [0, 7, 14], 10.5],
+  ["irregular work counts for a day", [0, 4, 14], 1],
   ["hourly work counts for a day", [0, 1 / 24, 2 / 24], 1],
   ["a one-off Job counts for a day", [0], 1],
 ])("a failure of %s", (_, days, expected) => {
