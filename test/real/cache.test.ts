@@ -1,7 +1,23 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Informer } from "../../src/library/cache/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../src/library/kube/index.ts";
-import { type ClusterAccess, clusterTools, describeReal, eventually, Kubelet, sharedCluster } from "./harness/index.ts";
+import { Controller, ControllerGroup } from "../../src/library/controller/index.ts";
+import {
+  type Cluster,
+  defineResource,
+  KubeClient,
+  loadCluster,
+  type Resource,
+  resources,
+} from "../../src/library/kube/index.ts";
+import {
+  type ClusterAccess,
+  clusterTools,
+  DelayingProxy,
+  describeReal,
+  eventually,
+  Kubelet,
+  sharedCluster,
+} from "./harness/index.ts";
 import { background, createJob, endOf, forEach, jobNames, serverVersions, thirds, versionsOf } from "./jobs.ts";
 
 describeReal("a cache of a real cluster", clusterTools, () => {
@@ -57,5 +73,49 @@ describeReal("a cache of a real cluster", clusterTools, () => {
     expect(deleted.map((name) => last.get(name))).toEqual(deleted.map(() => "delete"));
     stop.abort();
     await Promise.all(running);
+  });
+
+  test("shows the process's own writes while its watch delivers nothing", async () => {
+    const serviceAccounts = defineResource({
+      group: "",
+      version: "v1",
+      kind: "ServiceAccount",
+      resource: "serviceaccounts",
+    });
+    const namespace = await access.namespace("overlay");
+    const scope = { namespace, labelSelector: "app=shop" };
+    await using proxy = await DelayingProxy.start(access, { resource: ["configmaps", "serviceaccounts"], delayMs: 0 });
+    await using late = await loadCluster({ kubeconfig: access.kubeconfig({ server: proxy.server }) });
+    // A delete returns a Status for a ConfigMap, and the object for a ServiceAccount.
+    const types: Resource[] = [resources.configMaps, serviceAccounts];
+    const controllers = types.map(
+      (resource) => new Controller(resource.resource, { for: { resource, scope }, reconcile() {} }),
+    );
+    const group = new ControllerGroup({ controllers });
+    const stop = new AbortController();
+    const running = group.run({ signal: stop.signal, client: new KubeClient({ transport: late.transport }) });
+    await eventually("the caches have synced", () => group.hasSynced);
+    proxy.delayMs = 3_600_000;
+    const { cached, write } = group.access;
+    for (const resource of types) {
+      const ref = { namespace, name: "a" };
+      const draft = { metadata: { ...ref, labels: { app: "shop" } } };
+      const patch = (metadata: object) => write.patch(resource, ref, { type: "merge", body: { metadata } });
+      const read = () => cached(resource).get(ref)?.metadata;
+      await write.create(resource, draft);
+      await write.delete(resource, ref);
+      expect(read()).toBeUndefined();
+      const { metadata } = await write.create(resource, draft);
+      expect(read()?.uid).toBe(metadata.uid);
+      await patch({ labels: null });
+      expect(read()).toBeUndefined();
+      await patch({ labels: { app: "shop" }, finalizers: ["example.com/hold"] });
+      await write.delete(resource, ref);
+      expect(read()?.deletionTimestamp).toBeDefined();
+      await patch({ finalizers: null });
+      expect(read()).toBeUndefined();
+    }
+    stop.abort();
+    await running;
   });
 });
