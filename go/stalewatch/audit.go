@@ -49,6 +49,9 @@ type audit struct {
 	cost int
 	// backoff is the pause after the last 429, or 0 once an audit has succeeded.
 	backoff time.Duration
+	// mayBeRestored makes the next audit start with etcd's version. After a restore, a new write gets a version that the
+	// store has already passed, which would otherwise look like a lost event.
+	mayBeRestored bool
 	// earlyAuditAllowedAt is the time from which a different object count may start an audit early.
 	earlyAuditAllowedAt time.Time
 }
@@ -100,6 +103,7 @@ func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
 		a.wait(waitInterval)
 	}
 	if a.isWanted.Swap(false) {
+		a.mayBeRestored = true
 		// Unlike a quiet check, this can come with every tick, so even a tiny cache pays for a whole page.
 		a.auditEarly(max(pageSize, int(a.informer.objects.Load())))
 	}
@@ -145,8 +149,9 @@ func (a *audit) run(ctx context.Context, isQuiet bool) {
 		err = a.lookAgain(ctx)
 	} else {
 		err = a.compare(isQuiet, true, func(stored contents) (comparison, error) {
-			return a.reads.readAll(ctx, stored, isQuiet)
+			return a.reads.readAll(ctx, stored, isQuiet || a.mayBeRestored)
 		})
+		a.mayBeRestored = false
 	}
 	a.countFailure(err)
 	switch {
@@ -190,7 +195,7 @@ func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comp
 	}
 	watched := parseVersion(before.version)
 	if !stored.isUnordered && found.isLatest && found.listVersion < max(watched, stored.written) {
-		a.informer.overlay.clear()
+		a.informer.overlay.dropUndone(found.listVersion, startedAt.Sub(processStart))
 		progress.noteCheck(before, true, false, time.Now())
 		return nil
 	}

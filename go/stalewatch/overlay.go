@@ -118,11 +118,15 @@ func (o *overlay) drop(key string) {
 	}
 }
 
-func (o *overlay) clear() {
+// dropUndone is for a restore of etcd, whose version was head at that time. The relist settles the other entries.
+func (o *overlay) dropUndone(head uint64, at moment) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.entries, o.bytes = nil, 0
-	o.count.Store(0)
+	for key, each := range o.entries {
+		if each.version > head && each.writtenAt < at {
+			o.drop(key)
+		}
+	}
 }
 
 func (o *overlay) lookUp(key string) (entry, bool) {

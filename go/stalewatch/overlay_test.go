@@ -364,6 +364,20 @@ func TestAHeadBeforeAPendingWriteProvesARestore(t *testing.T) {
 	}
 }
 
+func TestAWriteBehindTheCacheIsALostEventOnlyIfEtcdIsNotBehindToo(t *testing.T) {
+	for head, isRestored := range map[string]bool{"8": true, "12": false} {
+		idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf(head, objects{"a": 5, "b": 8}), nil })
+		idle.overlay.put("b", entry{version: 8, object: &candidate{Object: withVersion("b", "8")}})
+		idle.check("b", 0)
+		// The first plan makes an audit due, although the cache isn't quiet.
+		idle.audit.plan(time.Hour, time.Now())
+		idle.audit.plan(time.Hour, time.Now())(context.Background())
+		if idle.progress.isRewound != isRestored || (idle.audit.state == auditSuspect) == isRestored || idle.shownAt("b") == nil {
+			t.Errorf("with a head of %s, the audit is %s, and a read shows %v", head, idle.audit.state, idle.shownAt("b"))
+		}
+	}
+}
+
 func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
 	for _, every := range []time.Duration{0, defaultAuditEvery} {
 		idle := overlaidInformer()
