@@ -198,7 +198,8 @@ function processOf({ target, isServer }: PageCache): string {
 function lagText({ state, lower, upper }: PageCache): string {
   if (lower === null || (lower === 0 && upper === null)) return "unknown";
   if (state === "stalled" && lower === 0 && upper !== null) return `up to ${spacedDuration(upper)}`;
-  return upper === null ? `at least ${spacedDuration(lower)}` : `${spacedDuration(lower)} to ${spacedDuration(upper)}`;
+  if (upper === null) return `at least ${spacedDuration(lower)}`;
+  return [...new Set([spacedDuration(lower), spacedDuration(upper)])].join(" to ");
 }
 
 function renderCaches(page: Page): Content {
