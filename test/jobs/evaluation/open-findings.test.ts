@@ -125,9 +125,7 @@ describe("the failing runs of a CronJob", () => {
     const state = {
       findings: pageFindings([{ ...stuckJob("a", 120), owner: { ...owner, name }, check: "image-pull" }]),
     };
-    const opened = openProblem({ state, view: { finding: "shop/CronJob/export/job-failed" } } as Parameters<
-      typeof openProblem
-    >[0]);
+    const opened = openProblem({ state, view: { finding: "shop/CronJob/export/job-failed" } });
     expect(opened !== undefined).toBe(opens);
   });
 });
