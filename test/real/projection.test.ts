@@ -84,7 +84,9 @@ describeReal("objects from a real API server", clusterTools, () => {
       const json = await read(over(cluster.transport, "json"), resource, namespace, version);
       expect(protobuf).toEqual(json);
       expect(Object.keys(json).sort()).toEqual(Object.keys(expected).sort());
-      expect(expected).toMatchObject(withoutEmpties(json) as ByKey);
+      // The API doesn't have this field.
+      const fromApi = JSON.parse(JSON.stringify(json, (key, value) => (key === "inputHash" ? undefined : value)));
+      expect(expected).toMatchObject(withoutEmpties(fromApi) as ByKey);
     }
   });
 

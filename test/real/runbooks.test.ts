@@ -41,7 +41,7 @@ const LIMITED: readonly (readonly [command: RegExp, code: number, output: RegExp
     /^error: unable to forward port because pod is not running\. Current status=Pending\n$/,
   ],
   // Needs two minutes of history, which tune.test.ts has.
-  [/^stalewatch tune .* --prometheus /, 1, /sync period is right is a separate question\. It can be evaluated in/],
+  [/^stalewatch tune .* --prometheus /, 0, /sync period is right is a separate question\. It can be evaluated in/],
 ];
 
 describeReal(
