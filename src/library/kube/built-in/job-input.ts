@@ -34,9 +34,18 @@ export function inputHash(number: number): FieldSpec {
   return { ...message(number, templateShape), summary: { from: "template", of: hashInput } };
 }
 
-/** Returns undefined for a template without any input. The image is left out, because a fix changes it. */
+/** The protobuf reader returns the same object for equal templates, such as those of a CronJob's runs. */
+const hashes: WeakMap<object, number | undefined> = new WeakMap();
+
 function hashInput(template: unknown): number | undefined {
-  const { containers, nodeSelector, nodeName } = fieldsOf(fieldsOf(template)["spec"]);
+  if (!isRecord(template)) return undefined;
+  if (!hashes.has(template)) hashes.set(template, hashSpec(template["spec"]));
+  return hashes.get(template);
+}
+
+/** Returns undefined for a pod without any input. The image is left out, because a fix changes it. */
+function hashSpec(spec: unknown): number | undefined {
+  const { containers, nodeSelector, nodeName } = fieldsOf(spec);
   const input = [
     ...itemsOf(containers).flatMap(inputOf),
     ...Object.entries(fieldsOf(nodeSelector)).toSorted(([a], [b]) => compareText(a, b)),
