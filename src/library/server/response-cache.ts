@@ -21,9 +21,8 @@ const MIN_COMPRESSED = 1_024;
 const COMPRESSION_LEVEL = 3;
 /** The status page is small, and a phone may load it over a slow network. */
 const PAGE_COMPRESSION_LEVEL = 6;
-const PAGE_BROTLI: BrotliOptions = {
-  params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 17 },
-};
+/** Bytes. The first screen is below this, and worth a slower compression. A list of all problems may not be. */
+const MAX_SMALL_PAGE = 65_536;
 /** The script and styles never change, so we compress them once at the highest quality, and keep the result. */
 const ASSET_TYPES = /^text\/(css|javascript)/;
 const compressedAssets: Map<string, Promise<Buffer>> = new Map();
@@ -139,8 +138,11 @@ async function encode({ contentType, body }: Page, accepted: EncodedPage["encodi
     return { contentType, body: await compressed, encoding: "br" };
   }
   const isPage = PAGE_TYPES.test(contentType);
-  if (isPage && accepted === "br")
-    return { contentType, body: await compressBrotli(body, PAGE_BROTLI), encoding: "br" };
+  if (isPage && accepted === "br") {
+    const quality = body.length <= MAX_SMALL_PAGE ? 11 : 5;
+    const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 17 };
+    return { contentType, body: await compressBrotli(body, { params }), encoding: "br" };
+  }
   const level = isPage ? PAGE_COMPRESSION_LEVEL : COMPRESSION_LEVEL;
   return { contentType, body: await compress(body, { level }), encoding: "gzip" };
 }
