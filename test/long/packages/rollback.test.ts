@@ -14,7 +14,7 @@ import { buildRelease } from "../../side-by-side/history.ts";
 it("the last release opens the state directory after a rollback, and the checkout opens it again", async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), "stalewatch-rollback-"));
   await buildRelease(LAST_RELEASE, join(folder.path, "release"));
-  const release = (await import(join(folder.path, "release/test/monitor/sidecar/rig.ts"))) as typeof checkout;
+  const release = (await import(join(folder.path, "release/test/sidecar/rig.ts"))) as typeof checkout;
   await using cluster = await EmbeddedCluster.start();
   simulateJobs(cluster);
   const options = { stateDir: folder.path, probeIntervalMs: 0 };
