@@ -150,7 +150,7 @@ export class SavedStates {
       return parseStateFile(readTextSync(path, MAX_FILE_BYTES), this.#clock.now());
     } catch (error) {
       this.#log.warn("Ignoring saved ages", { file: path, error: fileProblem(error) });
-      this.#unread.push(`cannot read ${path}, ${moveAside(path)}: ${fileProblem(error)}`);
+      this.#unread.push(`cannot read ${path}, ${moveAside(path, this.#clock.now())}: ${fileProblem(error)}`);
       return undefined;
     }
   }
@@ -186,10 +186,12 @@ export class SavedStates {
 }
 
 /** Returns what has become of the file, as a clause. */
-function moveAside(path: string): string {
+function moveAside(path: string, now: number): string {
+  const isTaken = existsSync(join(dirname(path), UNREADABLE_FILE));
+  const name = isTaken ? `${UNREADABLE_FILE}.${now}` : UNREADABLE_FILE;
   try {
-    renameSync(path, join(dirname(path), UNREADABLE_FILE));
-    return `which was renamed to ${UNREADABLE_FILE}`;
+    renameSync(path, join(dirname(path), name));
+    return `which was renamed to ${name}`;
   } catch {
     return "so nothing is saved until you delete it and restart the sidecar";
   }

@@ -249,6 +249,15 @@ describe("the file with saved ages", () => {
     expect(await findingsOf(next)).toHaveLength(1);
   });
 
+  it("doesn't replace an unreadable file that was renamed earlier", async () => {
+    for (const text of ["{first", "{second"]) {
+      writeFileSync(path(), text);
+      await (await start()).stop();
+    }
+    const renamed = readdirSync(dir).filter((name) => name.includes("unreadable"));
+    expect(renamed.toSorted().map((name) => readFileSync(join(dir, name), "utf8"))).toEqual(["{first", "{second"]);
+  });
+
   it.each([true, false])("is taken from the spare file of 0.9.0 (beside a damaged one: %s)", async (isDamaged) => {
     incident.begin();
     const first = await start();
