@@ -49,6 +49,17 @@ data:
   config.yaml: |
     metrics-secure: true
 ---
+# Source: stalewatch/templates/state.yaml
+# The sidecar keeps its state here. It has no data, so that Helm, Argo CD and Flux leave the sidecar's alone.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
+  name: stalewatch-state
+  namespace: stalewatch
+---
 # Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -156,6 +167,40 @@ subjects:
     name: stalewatch
     namespace: "stalewatch"
 ---
+# Source: stalewatch/templates/state.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
+  name: stalewatch-state
+  namespace: stalewatch
+rules:
+  # The sidecar's only write.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: ["stalewatch-state"]
+    verbs: [get, update]
+---
+# Source: stalewatch/templates/state.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
+  name: stalewatch-state
+  namespace: stalewatch
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: stalewatch-state
+subjects:
+  - kind: ServiceAccount
+    name: stalewatch
+    namespace: "stalewatch"
+---
 # Source: stalewatch/templates/service.yaml
 apiVersion: v1
 kind: Service
@@ -208,6 +253,7 @@ spec:
           args:
             - run
             - --state-dir=/var/lib/stalewatch
+            - --state-configmap=stalewatch-state
             - --metrics-bind-address=:8444
             - --health-probe-bind-address=:8082
           env:
@@ -252,7 +298,7 @@ spec:
         - name: stalewatch-config
           configMap:
             name: stalewatch
-        # Keeps the ages of some problems when the container restarts.
+        # Keeps the state when the container restarts, with more detail than the ConfigMap has.
         - name: stalewatch-state
           emptyDir:
             sizeLimit: 16Mi

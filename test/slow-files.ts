@@ -85,7 +85,7 @@ export const SLOW_FILES: readonly string[] = [
   "sidecar/ordinary-cluster",
   "sidecar/owners",
   "sidecar/same-plural",
-  "jobs/evaluation/saved-states",
+  "jobs/state/state-file",
   "sidecar/scrapes",
   "jobs/evaluation/unscheduled-pods",
   "lag/targets/whose-lag",

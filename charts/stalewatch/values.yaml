@@ -32,7 +32,7 @@ logs:
     # Grants the permission only in these namespaces, which must exist, and reads no log elsewhere. Empty means all that it watches.
     namespaces: []
 persistence:
-  # Keeps the ages of problems and the failures of deleted Jobs on a claim. Without it, a new pod forgets them, and their alerts end.
+  # Also keeps the sidecar's state on a claim. Its ConfigMap is enough for most clusters, but is smaller and has shorter messages.
   # The chart's own claim outlives the release. Not in mode sidecar.
   enabled: false
   # Name of a claim to use instead of a new one. It implies `enabled`.

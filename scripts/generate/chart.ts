@@ -56,7 +56,13 @@ function render(...args: readonly string[]): string {
 }
 
 /** The container's arguments would override these keys of `config`. */
-const SET_BY_CHART = new Set(["config", "state-dir", "metrics-bind-address", "health-probe-bind-address"]);
+const SET_BY_CHART = new Set([
+  "config",
+  "state-dir",
+  "state-configmap",
+  "metrics-bind-address",
+  "health-probe-bind-address",
+]);
 
 /**
  * Helm reads `20261225` and `true` as a number and a Boolean, which the templates convert back. They could not do that for `1.10`, or

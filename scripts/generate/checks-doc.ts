@@ -37,9 +37,8 @@ Each check has thresholds for the age of a problem. By default, a warning never 
 raises no alert.
 
 Most ages count from a timestamp in the API. Some problems have none: the API does not say when a Job or pod was deleted, for example. The age of such a problem
-counts from the time at which Stalewatch first saw it, and the finding's \`sinceSource\` is \`observed\` in JSON. The sidecar saves these times in the folder of
-\`--state-dir\`, so that a restart neither resolves an alert nor raises it again. In \`deploy/stalewatch.yaml\`, the folder survives a restart of the
-container, but not a new pod. To keep the times when the pod is replaced, mount a PersistentVolumeClaim there.
+counts from the time at which Stalewatch first saw it, and the finding's \`sinceSource\` is \`observed\` in JSON. The sidecar [saves these times](chart.md#saved-state),
+so that a restart neither resolves an alert nor raises it again.
 
 The default thresholds are this project's proposals, unless one of a check's sources gives the value. Change them with [\`--thresholds\`](../jobs.md#thresholds).
 

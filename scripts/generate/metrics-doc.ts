@@ -57,7 +57,7 @@ const QUESTIONS: readonly Question[] = [
   { heading: "Why are objects requeued, and how late?", pattern: /^requeue|_triggers_total$/ },
   {
     heading: "Which Jobs are stuck or have failed?",
-    pattern: /^stalewatch_(stuck|failed|running|finished|finding|silenced|check|installed|workload)_/,
+    pattern: /^stalewatch_(stuck|failed|running|finished|finding|silenced|check|installed|state|workload)_/,
   },
   { heading: "Do the CronJobs run?", pattern: /^stalewatch_cronjob_/ },
   {

@@ -4,7 +4,8 @@
 //
 // Start with jobs.ts, which builds the report. In evaluation/, read evaluate-object.ts and then evaluator.ts. live.ts
 // drives the evaluator from watches, once.ts from a list or a dump, and offline.ts from a recording. alerts/ decides
-// which alert each workload raises, cronjobs/ summarizes CronJobs, and page/ renders the status page.
+// which alert each workload raises, state/ saves what must survive a restart, cronjobs/ summarizes CronJobs, and page/
+// renders the status page.
 // - A "workload" is all the Jobs that do the same work, and each of them is a "run". A "stem" is what a Job's name
 //   shares with its pods' names.
 // - A "lookup" is an uncached list that a check needs, such as a Job's Events. A "gap" says why its result is missing.

@@ -1,6 +1,7 @@
 import type { MetricDefinition } from "../library/base/index.ts";
 import { checks, jobFailed } from "../checks/index.ts";
 import { JOB_ALERTS } from "../cluster/findings/index.ts";
+import { stateMetrics } from "./state/save-report.ts";
 
 const ids = checks.map(({ id }) => id);
 const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)))];
@@ -123,7 +124,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
 export const installed: MetricDefinition<never> = {
   name: "stalewatch_installed_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the sidecar first started, according to its state directory. Without a state directory, the time at which this process started.",
+  help: "Unix time at which the sidecar first started, according to its saved state. Without one, the time at which this process started.",
   labels: {},
   stability: "ALPHA",
 };
@@ -223,4 +224,5 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   checkThreshold,
   checkStart,
   lookupsTotal,
+  ...stateMetrics,
 ];

@@ -22,10 +22,14 @@ interface Manifest {
 const text = readFileSync(join(import.meta.dirname, "../../deploy/stalewatch.yaml"), "utf8");
 const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
 
-it("grants only list, watch and reviews, and neither Secrets nor wildcards", () => {
+it("grants only list, watch, reviews and the state's ConfigMap, and neither Secrets nor wildcards", () => {
   const rules = manifests.flatMap(({ rules: own = [] }) => own).filter(({ resources }) => resources !== undefined);
   expect(rules.length).toBeGreaterThan(3);
-  const reads = rules.filter(({ resources = [] }) => !resources.every((each) => each.endsWith("reviews")));
+  const state = { apiGroups: [""], resources: ["configmaps"], resourceNames: ["stalewatch-state"] };
+  expect(rules.filter(({ resources }) => resources?.includes("configmaps"))).toEqual([
+    { ...state, verbs: ["get", "update"] },
+  ]);
+  const reads = rules.filter(({ resources = [] }) => !resources.every((each) => /reviews$|^configmaps$/.test(each)));
   expect(new Set(reads.flatMap(({ verbs }) => verbs))).toEqual(new Set(["list", "watch"]));
   const words = rules.flatMap(({ apiGroups = [], resources = [] }) => [...apiGroups, ...resources]);
   expect(words.filter((word) => /\*|^secrets/.test(word))).toEqual([]);

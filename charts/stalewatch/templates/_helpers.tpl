@@ -2,6 +2,10 @@
 {{ ternary .Release.Name (printf "%s-stalewatch" .Release.Name) (contains "stalewatch" .Release.Name) | trunc 63 }}
 {{- end }}
 
+{{- define "stalewatch.stateName" -}}
+{{ include "stalewatch.name" . }}-state
+{{- end }}
+
 {{- define "stalewatch.selectorLabels" -}}
 app.kubernetes.io/name: stalewatch
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -35,6 +35,7 @@ spec:
       args:
         - run
         - --state-dir=/var/lib/stalewatch
+        - --state-configmap={{ include "stalewatch.stateName" . }}
         - --metrics-bind-address=:{{ .Values.ports.metrics }}
         - --health-probe-bind-address=:{{ .Values.ports.health }}
       env:
@@ -70,7 +71,7 @@ spec:
     - name: stalewatch-config
       configMap:
         name: {{ include "stalewatch.name" . }}
-    # Keeps the ages of some problems when the container restarts.
+    # Keeps the state when the container restarts, with more detail than the ConfigMap has.
     - name: stalewatch-state
       {{- if $claim }}
       persistentVolumeClaim:

@@ -26,6 +26,9 @@ export const command: Command<RunSettings & ConnectionSettings> = {
       ...settings.owners,
       metricsBindAddress: metricsAddress(settings, cluster),
       targets: openTargets(settings, cluster),
+      stateConfigMap: settings.stateConfigMap
+        ? { namespace: cluster.namespace, name: settings.stateConfigMap }
+        : undefined,
       ownPod: cluster.source === "pod" ? { namespace: cluster.namespace, name: hostname() } : undefined,
       cluster,
       version,

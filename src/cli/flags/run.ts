@@ -76,9 +76,10 @@ type SidecarSettings = Omit<
   | "ownerRules"
   | "selector"
   | "showsLogs"
+  | "stateConfigMap"
   | "targets"
   | "version"
-> & { readonly metricsBindAddress?: string };
+> & { readonly metricsBindAddress?: string; readonly stateConfigMap?: string };
 
 export type RunSettings = KubeconfigSettings &
   CheckSettings &
@@ -149,6 +150,12 @@ export const runFlags: Flags<RunSettings> = {
     "--state-dir DIR",
     "folder for state that must survive a restart: when the sidecar first saw each problem that has no " +
       "timestamp in the API, and failed Jobs that have since been deleted",
+    text,
+  ),
+  stateConfigMap: flag(
+    "--state-configmap NAME",
+    "existing ConfigMap in the sidecar's namespace that keeps this state across pods, without the text that " +
+      "metrics don't show. Requires permission to get and update it",
     text,
   ),
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {

@@ -157,7 +157,7 @@ export interface Finding extends FindingCore {
   readonly workloadKey?: string;
   /** The work usually runs again soon, so this failure raises no alert before then (RFC 3339). */
   readonly alertsFrom?: string;
-  /** A later Job that seems to do the same work, and has succeeded. The failure is still listed, but raises no alert. */
+  /** A later Job that seems to do the same work, and has succeeded. The failure is still listed, but raises no alert. Empty if its name is unknown. */
   readonly laterSuccess?: string;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;

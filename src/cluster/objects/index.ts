@@ -135,6 +135,7 @@ export { findLaterSuccess } from "./cronjob/later-success.ts";
 export {
   annotatedWorkload,
   checkWorkloadAnnotation,
+  identifyingLabels,
   isOwnerless,
   listKeyOf,
   namePatternOf,

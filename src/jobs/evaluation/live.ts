@@ -1,11 +1,14 @@
 import { type Env, pauseUntilTick, Supervisor } from "../../library/base/index.ts";
 import type { ControllerStatus } from "../../library/controller/index.ts";
-import type { DeepReadonly, Job, KubeObject } from "../../library/kube/index.ts";
+import { type DeepReadonly, type Job, keyOf, type KubeObject, resources } from "../../library/kube/index.ts";
 import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../cluster/sources/index.ts";
 import { jobFailed, silenceOf } from "../../checks/index.ts";
 import { isDeleting } from "../../cluster/objects/index.ts";
 import type { WorkloadAlert } from "../alerts/workload-alert.ts";
 import { publishAlerts } from "../alerts/publish.ts";
+import { SavedStates } from "../state/saved-states.ts";
+import { StateConfigMap } from "../state/state-config-map.ts";
+import { StateFile } from "../state/state-file.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
 import { FindingLog } from "./finding-log.ts";
@@ -21,7 +24,6 @@ import { LookupReader } from "./lookups.ts";
 import { NamespaceReader } from "./namespace-reader.ts";
 import { Findings } from "./open-findings.ts";
 import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
-import { SavedStates } from "./saved-states.ts";
 import type { JobFinder } from "./workloads.ts";
 
 /** How often to check whether the namespace of a deleted, failed Job has itself been deleted or silenced. */
@@ -32,7 +34,7 @@ const NAMESPACE_CHECK_MS = 30_000;
  *
  * It uses the library's own controllers, whose reconcile runs the checks. When a pod starts crashing, for example, its
  * Job is evaluated again, and it's also evaluated when a threshold is due. This class only wires those controllers to
- * the lookups, the alerts and the state file.
+ * the lookups, the alerts and the saved state.
  */
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
@@ -40,20 +42,19 @@ export class LiveEvaluation implements JobsEvaluation {
   readonly alerts: () => readonly WorkloadAlert[];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
-  readonly #savedStates: SavedStates | undefined;
+  readonly #stores: readonly (StateFile | StateConfigMap)[];
   /** One per namespace, or one for all. */
   readonly #evaluators: readonly NamespaceEvaluator[];
 
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(source: WatchedSource, options: LiveOptions, env: Env) {
     const { client, namespaces } = source;
-    const { stateDir: dir, ownerLabels: keys = [] } = options;
+    const { stateDir, stateConfigMap, ownerLabels: keys = [] } = options;
     this.#source = source;
     const findings = (this.findings = new Findings(env, options.thresholds, env.clock.now()));
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
-    const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
-    this.#savedStates = savedStates;
+    const savedStates = stateDir !== undefined || stateConfigMap ? new SavedStates() : undefined;
     const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
       this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
     const namespaceReader = new NamespaceReader({ client, namespaces, env });
@@ -63,6 +64,7 @@ export class LiveEvaluation implements JobsEvaluation {
     this.#evaluators = namespaceEvaluators(source, options, parts);
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
     const evaluate: SourceTask["run"] = async ({ signal }) => {
+      for (const store of this.#stores) if (store instanceof StateConfigMap) await store.open(signal);
       const groups = new Supervisor(signal);
       for (const { group } of this.#evaluators)
         groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));
@@ -73,12 +75,26 @@ export class LiveEvaluation implements JobsEvaluation {
     };
     const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
     this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf: options.logLineOf, env });
+    this.#stores = savedStates ? this.#openStores(savedStates, options, env) : [];
     const followNamespaces: SourceTask["run"] = async ({ signal }) => {
       while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))
         this.#forgetDeleted(namespaceReader, env.clock.now());
     };
     const readers = [...this.#discoveries(), lookups, namespaceReader];
-    this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...(savedStates ? [savedStates] : [])];
+    this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...this.#stores];
+  }
+
+  /** The file comes first, because it has more of each text than the ConfigMap. */
+  #openStores(states: SavedStates, options: LiveOptions, env: Env): readonly (StateFile | StateConfigMap)[] {
+    const { stateDir, stateConfigMap: ref, ownerLabels = [], thresholds = [] } = options;
+    const texts = {
+      labelKeys: [...ownerLabels, ...thresholds.flatMap(({ labels }) => labels?.keys ?? [])],
+      messageOf: ({ metadata }: DeepReadonly<Job>) => this.findings.of(resources.jobs).get(keyOf(metadata))?.message,
+    };
+    return [
+      ...(stateDir === undefined ? [] : [new StateFile(stateDir, states, env)]),
+      ...(ref ? [new StateConfigMap({ ref, client: this.#source.client, states, texts, env })] : []),
+    ];
   }
 
   /**
@@ -122,7 +138,7 @@ export class LiveEvaluation implements JobsEvaluation {
 
   notes(): readonly string[] {
     const ownerNotes = this.#discoveries().flatMap((discovery) => discovery.notes());
-    return [...this.#lookups.notes(), ...ownerNotes, ...(this.#savedStates?.notes() ?? [])];
+    return [...this.#lookups.notes(), ...ownerNotes, ...this.#stores.flatMap(({ report }) => report.notes())];
   }
 
   get isStarting(): boolean {

@@ -1,7 +1,7 @@
 import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../library/base/index.ts";
 import type { Informer } from "../../library/cache/index.ts";
 import { ControllerGroup, type ControllerStatus, workMetrics, writeMetrics } from "../../library/controller/index.ts";
-import { type Resource, resources, whenServed } from "../../library/kube/index.ts";
+import { type ObjectRef, type Resource, resources, whenServed } from "../../library/kube/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import type { OwnerOptions, OwnerRules } from "../../cluster/objects/index.ts";
 import {
@@ -20,7 +20,7 @@ import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerLabels } from "./owner-labels.ts";
 import { EvaluationControllers } from "./reconcilers.ts";
-import type { SavedStates } from "./saved-states.ts";
+import type { SavedStates } from "../state/saved-states.ts";
 
 export interface LiveOptions
   extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
@@ -29,6 +29,8 @@ export interface LiveOptions
   readonly syncPeriodMs?: number;
   /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
   readonly stateDir?: string;
+  /** An existing ConfigMap that keeps the same across pods. Defaults to none. */
+  readonly stateConfigMap?: ObjectRef | undefined;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
   readonly ownerLabels?: readonly string[];
   /** Returns the log line that the alert of a finding quotes. Defaults to none. */

@@ -32,7 +32,7 @@ import { createHoldPolicy } from "./holding.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerChain } from "./owner-labels.ts";
-import type { SavedStates } from "./saved-states.ts";
+import type { SavedStates } from "../state/saved-states.ts";
 
 /** Time alone can change a finding. Each reconcile sets the actual delay. */
 const NextThreshold: Interval<"NextThreshold"> = defineInterval({
@@ -209,7 +209,7 @@ export class EvaluationControllers {
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),
     });
-    savedStates?.addSource(() => evaluator.observed());
+    savedStates?.add({ current: () => ({ states: [...evaluator.observed()] }) });
     const seenUntil = this.#cached.seenUntil([type.resource, ...type.reads], clock, this.#options.lateMsOf);
     const source = <T extends KubeObject>(resource: Resource<T>): { resource: Resource<T>; scope: Scope } => {
       return { resource, scope: cachedScope(resource, namespace) };
@@ -245,7 +245,7 @@ export class EvaluationControllers {
     });
     const running: TypeEvaluation = { evaluator, direct, controller, hasStarted: false, growth: 0 };
     this.#running.push(running);
-    if (type.resource === resources.jobs) this.#restoreFailures(evaluator, controller);
+    if (type.resource === resources.jobs) this.#saveFailures(evaluator, controller);
     return controller;
   }
 
@@ -275,12 +275,19 @@ export class EvaluationControllers {
     for (const ref of evaluator.affectedBy(resource, state)) evaluateSoon(running, ref, enqueue);
   }
 
-  #restoreFailures({ runs }: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">): void {
+  #saveFailures({ runs }: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">): void {
     const { savedStates, namespace } = this.#options;
-    for (const kept of savedStates?.takeFailures(namespace, () => runs.kept()) ?? []) {
-      runs.restore(kept, this.#env.clock.now());
-      controller.enqueue(kept.job.metadata);
-    }
+    savedStates?.add({
+      current: () => ({ failures: [...runs.kept()] }),
+      adopt: ({ failures }) => {
+        for (const kept of failures) {
+          const { metadata } = kept.job;
+          if ((namespace ?? metadata.namespace) !== metadata.namespace || runs.keptJob(keyOf(metadata))) continue;
+          runs.restore(kept, this.#env.clock.now());
+          controller.enqueue(metadata);
+        }
+      },
+    });
   }
 
   /**

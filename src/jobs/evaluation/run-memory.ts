@@ -254,12 +254,13 @@ export class RunMemory {
     this.#kept.delete(key);
   }
 
-  /** Yields the failures to save for a restart. Includes Jobs that still exist, because their TTL may expire during it. */
+  /** Yields the failures to save for a restart. Includes Jobs that still exist, because they may be deleted during it. */
   *kept(): Generator<KeptFailure> {
     for (const kept of this.#kept.values()) {
       const { job, sawOwner } = kept;
       const { failure, words } = this.#evidence.get(job.metadata.uid) ?? {};
-      if (hasTtl(job) || isRemoved(kept)) yield { job, failure, words: this.causeOf(job, words?.words), sawOwner };
+      if (hasTtl(job) || isRemoved(kept) || kept.outlivesDeletion)
+        yield { job, failure, words: this.causeOf(job, words?.words), sawOwner };
     }
   }
 
@@ -269,7 +270,7 @@ export class RunMemory {
     this.observeJob(job, finishedSince(job)?.sinceMs ?? now);
     this.#note(job.metadata.uid, { failure, words: words && { words, isFinal: true } });
     const kept = this.#kept.get(keyOf(job.metadata));
-    if (kept && isDeleting(job)) kept.outlivesDeletion = true;
+    if (kept && (isDeleting(job) || !hasTtl(job))) kept.outlivesDeletion = true;
     // The owner's type may not be cached yet.
     if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + INFO_AFTER_MS;
   }

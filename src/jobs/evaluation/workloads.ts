@@ -4,6 +4,7 @@
 //
 // A record of runs ends only when it's the least recently used one. Trouble ends with a success, with a pod that runs if it was a wait,
 // or when AlertDecider finds that nothing has continued it.
+import { hash } from "node:crypto";
 import { BoundedMap } from "../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type ObjectRef } from "../../library/kube/index.ts";
 import { alertedCheckOf, isAboutRun, jobFailed } from "../../checks/index.ts";
@@ -17,6 +18,7 @@ import {
   isHook,
   isRunOfCronJob,
   RecordOfRuns,
+  type SavedRuns,
   toFinishedRun,
   workloadOf,
 } from "../../cluster/objects/index.ts";
@@ -94,6 +96,7 @@ export class WorkloadRecords {
   readonly #records: BoundedMap<string, WorkloadRecord> = new BoundedMap(MAX_RECORDS);
   readonly #runs: BoundedMap<string, RecordOfRuns> = new BoundedMap(MAX_RECORDS);
   readonly #completed: WeakSet<RecordOfRuns> = new WeakSet();
+  #hasHiddenKeys = false;
 
   get(key: string): WorkloadRecord | undefined {
     return this.#records.get(key);
@@ -118,8 +121,21 @@ export class WorkloadRecords {
     const known = this.#runs.get(key);
     if (known) return known;
     const record = new RecordOfRuns(key);
+    const hidden = this.#hasHiddenKeys ? this.#runs.peek(hiddenKey(key)) : undefined;
+    if (hidden) {
+      record.restore(hidden);
+      this.#runs.delete(hidden.key);
+    }
     this.#runs.set(key, record);
     return record;
+  }
+
+  /** Takes over the records that another process has saved. One with a hidden key gets its name back when it's next used. */
+  adopt(workloads: readonly WorkloadRecord[], runs: readonly SavedRuns[]): void {
+    for (const record of workloads) if (!this.#records.peek(record.key)) this.set(record);
+    this.#hasHiddenKeys ||= runs.some(({ key }) => isHidden(key));
+    const names = new Map(this.#hasHiddenKeys ? this.allRuns().map(({ key }) => [hiddenKey(key), key]) : []);
+    for (const saved of runs) this.runsOf(names.get(saved.key) ?? saved.key).restore(saved);
   }
 
   /** Like `runsOf`, and adds the workload's Jobs that exist, in case the record began after them. Reads those only once per record. */
@@ -188,7 +204,7 @@ export class WorkloadRecords {
     if (!isTrouble(finding, now)) return;
     const key = workloadKeyOf(finding);
     const { name: job, uid } = finding.object;
-    const record = this.get(key) ?? this.#adopt(key, uid) ?? this.set({ key, alerts: [] });
+    const record = this.get(key) ?? this.#inheritSaved(key, uid) ?? this.set({ key, alerts: [] });
     if (!isNews(finding, record)) return;
     const { latest, deadlines = [] } = record;
     const isRecent = latest !== undefined && (latest.uid === uid || now - latest.seenMs <= REPLACED_WITHIN_MS);
@@ -200,7 +216,7 @@ export class WorkloadRecords {
   }
 
   /** 0.8.0 saved one record for all the work of an owner or a prefix. The work whose Job it names takes it over. */
-  #adopt(key: string, uid: string): WorkloadRecord | undefined {
+  #inheritSaved(key: string, uid: string): WorkloadRecord | undefined {
     const saved = this.#records.peek(key.split("/", 3).join("/"));
     if (!saved || (saved.latest?.uid !== uid && saved.inherited?.uid !== uid)) return undefined;
     this.delete(saved.key);
@@ -248,8 +264,17 @@ export class WorkloadRecords {
     // In a healthy cluster, no Job needs a key.
     if (this.#records.values().next().done) return undefined;
     const { key } = workloadOf(job);
-    return this.get(key) ?? this.#adopt(key, job.metadata.uid);
+    return this.get(key) ?? this.#inheritSaved(key, job.metadata.uid);
   }
+}
+
+/** Returns a key that identifies the same workload, but doesn't name it. */
+export function hiddenKey(key: string): string {
+  return isHidden(key) ? key : hash("sha256", key, "base64url").slice(0, 16);
+}
+
+function isHidden(key: string): boolean {
+  return !key.includes("/");
 }
 
 function isTrouble(finding: Finding, now: number): boolean {

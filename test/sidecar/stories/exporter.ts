@@ -2,6 +2,7 @@ import type { ThresholdRules } from "../../../src/cluster/findings/index.ts";
 import type { PageProblem } from "../../../src/cluster/findings/page/index.ts";
 import { publishLocation } from "../../../src/sidecar/location-metric.ts";
 import { ClusterMonitor } from "../../../src/sidecar/monitor.ts";
+import type { MonitorOptions } from "../../../src/sidecar/options.ts";
 import { resolveEnv } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
@@ -12,16 +13,29 @@ export interface Exporter {
   scrape(): Promise<string>;
   /** The rows of the status page. */
   problems(): readonly PageProblem[];
+  notes(): readonly string[];
   stop(): Promise<void>;
 }
 
 /** Starts the part of a sidecar that checks Jobs. Its probes and other watches would take most of the time of a virtual day. */
-export function startExporter(cluster: EmbeddedCluster, thresholds: ThresholdRules, stateDir?: string): Exporter {
+export function startExporter(
+  cluster: EmbeddedCluster,
+  thresholds: ThresholdRules,
+  stateDir?: string,
+  more: Partial<MonitorOptions> = {},
+): Exporter {
   const deployment = { namespace: "ops", name: "watcher" };
   if (!cluster.objects.get(resources.deployments, deployment))
     cluster.objects.create(resources.deployments, { metadata: deployment });
   const saved = stateDir === undefined ? {} : { stateDir };
-  const { options } = optionsFor(cluster, { thresholds, probeIntervalMs: 0, holdsRoutine: true, deployment, ...saved });
+  const { options } = optionsFor(cluster, {
+    thresholds,
+    probeIntervalMs: 0,
+    holdsRoutine: true,
+    deployment,
+    ...saved,
+    ...more,
+  });
   const meter = new PrometheusMeter({ processMetrics: false, ...options.env });
   publishLocation(meter, { namespace: "ops", name: "watcher-5d8f7c9b46-x7k2p" }, "http://127.0.0.1:8083");
   const stopping = new AbortController();
@@ -33,6 +47,7 @@ export function startExporter(cluster: EmbeddedCluster, thresholds: ThresholdRul
       const features = monitor.current();
       return features.useJobs().pageState(features.findings({ areAged: false })).findings.problems;
     },
+    notes: () => monitor.current().useJobs().report({}, []).notes,
     async stop() {
       stopping.abort();
       await cluster.settle({ advance: 1_000 });

@@ -11,6 +11,7 @@ export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
 
 /** A finished Job. Times are wall time in milliseconds. */
 export interface FinishedRun {
+  /** Empty for a success that was restored from the ConfigMap. */
   readonly job: string;
   readonly createdMs: number;
   readonly endMs: number;

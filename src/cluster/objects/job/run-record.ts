@@ -75,18 +75,24 @@ export class RecordOfRuns implements SavedRuns {
    */
   #started: { readonly job: string; readonly uid: string; readonly hasTakenName: boolean } | undefined;
 
+  #isRestored = false;
+
   constructor(key: string) {
     this.key = key;
   }
 
-  /** Takes over what an earlier process has saved. Call it before any Job is added. */
+  /** Takes over what another process has saved, and adds the runs seen so far. Only the first call counts. */
   restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputs = [] }: SavedRuns): void {
+    if (this.#isRestored) return;
+    this.#isRestored = true;
+    const own = [...this.failures, ...this.recent].sort(byEnd);
     this.earlier = earlier;
     this.inputs = inputs;
     this.recent = recent;
     this.failures = failures;
     this.lastSuccess = lastSuccess;
     this.retriesMs = retriesMs;
+    for (const run of own) if (!this.#has(run)) this.#addRun(run, false);
   }
 
   /** Call this for a Job that hasn't finished. It may be deleted before it does, and then leaves no other trace. */
@@ -121,9 +127,17 @@ export class RecordOfRuns implements SavedRuns {
   /** Does nothing unless the Job has finished. */
   add(job: DeepReadonly<Job>): void {
     const run = toFinishedRun(job);
-    if (!run || this.recent.some((other) => isSameRun(other, run))) return;
+    if (!run || this.#has(run)) return;
     if (run.hasFailed && hasFixedName(job)) this.noteStart(job);
-    if (run.hasFailed) this.#addFailure(run, mayHideFixedName(job));
+    this.#addRun(run, run.hasFailed && mayHideFixedName(job));
+  }
+
+  #has(run: FinishedRun): boolean {
+    return this.recent.some((other) => isSameRun(other, run));
+  }
+
+  #addRun(run: FinishedRun, mayBeFixed: boolean): void {
+    if (run.hasFailed) this.#addFailure(run, mayBeFixed);
     else this.#addSuccess(run);
     const runs = [...this.recent, run].sort(byEnd);
     this.earlier = withRuns(this.earlier, runs.slice(0, -MAX_RECENT));
@@ -251,7 +265,8 @@ function mayHideFixedName(job: DeepReadonly<Job>): boolean {
 }
 
 function isSameRun(a: FinishedRun, b: FinishedRun): boolean {
-  return a.createdMs === b.createdMs && a.endMs === b.endMs && a.job === b.job && a.hasFailed === b.hasFailed;
+  const hasSameName = a.job === b.job || a.job === "" || b.job === "";
+  return a.createdMs === b.createdMs && a.endMs === b.endMs && hasSameName && a.hasFailed === b.hasFailed;
 }
 
 function isLater(run: FinishedRun, earlier: FinishedRun): boolean {

@@ -153,6 +153,18 @@ function joinKey(owner: string, parts: readonly string[]): string {
   return `${owner}/${shortened(work, MAX_WORK_LENGTH)} ${hash("sha256", work).slice(0, 6)}`;
 }
 
+/** Returns the keys of the labels without which the Job would belong to another workload. */
+export function identifyingLabels(job: DeepReadonly<Job>): readonly string[] {
+  const { key, provenKey } = workloadOf(job);
+  let needed = Object.entries(job.metadata.labels ?? {});
+  for (const label of needed) {
+    const others = needed.filter((other) => other !== label);
+    const without = workloadOf({ ...job, metadata: { ...job.metadata, labels: Object.fromEntries(others) } });
+    if (without.key === key && without.provenKey === provenKey) needed = others;
+  }
+  return needed.map(([name]) => name);
+}
+
 /** Whether only a guess links the Job to the others of its workload. */
 export function isGuessedWorkload(job: DeepReadonly<Job>): boolean {
   const { key, provenKey } = workloadOf(job);

@@ -6,7 +6,7 @@ import { isRecord } from "../../library/base/index.ts";
 import { JsonObjects, resources } from "../../library/kube/index.ts";
 import { withMaskedMessages } from "../../formats/mask/index.ts";
 import { annotationNames, type FailureEvent, type PodFailure } from "../../cluster/objects/index.ts";
-import type { KeptFailure } from "./run-memory.ts";
+import type { KeptFailure } from "../evaluation/run-memory.ts";
 
 const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
   annotationNames.silence,

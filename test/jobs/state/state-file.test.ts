@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
-import { workloadsIn } from "../../../src/jobs/evaluation/saved-workloads.ts";
+import { workloadsIn } from "../../../src/jobs/state/saved-workloads.ts";
 import { captfOwners } from "../../../src/cluster/objects/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -182,7 +182,7 @@ function saved(): unknown {
 
 /** Returns the warnings about the file. */
 function warningsOf({ lines }: Rig): readonly string[] {
-  const about = lines.filter(({ fields }) => "file" in fields);
+  const about = lines.filter(({ fields }) => "place" in fields);
   return about.map(({ message, fields }) => `${message}: ${String(fields["error"])}`);
 }
 
@@ -224,12 +224,17 @@ describe("the file with saved ages", () => {
     ]);
   });
 
-  it("contains at most 20,000 states", async () => {
+  it("leaves out an object whose states exceed the limit of 20,000, and says so", async () => {
+    incident.begin();
     const active = Array.from({ length: 20_001 }, (_, at) => ({ name: `export-${at}`, uid: `uid-${at}` }));
     const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
     cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec, status: { active } });
-    await (await start()).stop();
-    expect((saved() as { states: unknown[] }).states).toHaveLength(20_000);
+    const sidecar = await start();
+    await cluster.settle({ advance: MINUTE });
+    while (!(await sidecar.get("metrics", "/metrics")).body.includes('dropped_entries{store="directory"} 1'))
+      await cluster.settle({ advance: 10_000 });
+    await sidecar.stop();
+    expect((saved() as { states: unknown[] }).states).toHaveLength(1);
   });
 
   it.each([
@@ -243,7 +248,7 @@ describe("the file with saved ages", () => {
     await cluster.settle({ advance: MINUTE });
     expect(await findingsOf(sidecar)).toHaveLength(1);
     await sidecar.stop();
-    expect(warningsOf(sidecar)).toEqual([expect.stringContaining(`Ignoring saved ages: ${error}`)]);
+    expect(warningsOf(sidecar)).toEqual([expect.stringContaining(`Ignoring saved state: ${error}`)]);
     expect(readFileSync(join(dir, "observed-states.unreadable.json"), "utf8")).toBe(text);
     await using next = await start();
     expect(await findingsOf(next)).toHaveLength(1);
@@ -275,6 +280,6 @@ describe("the file with saved ages", () => {
     await cluster.settle({ advance: MINUTE });
     expect(await findingsOf(sidecar)).toHaveLength(1);
     await sidecar.stop();
-    expect(warningsOf(sidecar)).toEqual(["Cannot save ages: ENOENT: no such file or directory"]);
+    expect(warningsOf(sidecar)).toEqual(["Cannot save state: ENOENT: no such file or directory"]);
   });
 });

@@ -8,14 +8,13 @@ import { withMaskedMessages } from "../../formats/mask/index.ts";
 import { alertedCheckOf } from "../../checks/index.ts";
 import type { RecordOfRuns, SavedRuns } from "../../cluster/objects/index.ts";
 import { hasFields } from "./saved-failures.ts";
-import type { RaisedAlert, WorkloadRecord } from "./workloads.ts";
+import type { RaisedAlert, WorkloadRecord } from "../evaluation/workloads.ts";
 
 const TROUBLE = { job: "string", uid: "string", check: "string", sinceMs: "number" } as const;
 const ALERT = { name: "string", check: "string", sinceMs: "number", message: "string" } as const;
 const RUN = { job: "string", createdMs: "number", endMs: "number", laterFromMs: "number" } as const;
 
-/** These limits keep the file at about 2 MB. Six runs are still enough to show how often a workload runs. */
-const MAX_SAVED_RECORDS = 2_000;
+/** Enough to show how often a workload runs. */
 const MAX_SAVED_RUNS = 6;
 
 /** Prepares a record for the state file. Leaves out the times that change with every evaluation. */
@@ -27,11 +26,10 @@ export function savedWorkload({ alerts, latest, ...others }: WorkloadRecord): ob
   });
 }
 
-/** Prepares the most recently used records for the state file. A record with just one success isn't worth saving. */
+/** Prepares the records for the state file. A record with just one success isn't worth saving. */
 export function savedRuns(records: readonly RecordOfRuns[]): readonly SavedRuns[] {
   return records
     .filter(({ recent, failures }) => recent.length > 1 || failures.length > 0)
-    .slice(-MAX_SAVED_RECORDS)
     .map((record) => record.toSaved(MAX_SAVED_RUNS));
 }
 
