@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"reflect"
@@ -49,6 +50,8 @@ type cluster struct {
 	decoder func() runtime.Decoder
 	// home is the manager's cluster if this one belongs to a further cache, and otherwise nil.
 	home *cluster
+	// relays is nil unless the cluster comes from WrapConfig, and has no manager.
+	relays *relays
 
 	// Only the manager's cluster has controllers, which maps the name of each running gate to that gate.
 	controllers sync.Map
@@ -115,6 +118,17 @@ func cover(name string, config *rest.Config, options *cache.Options, with policy
 func (c *cluster) connect(config *rest.Config, httpClient *http.Client) (err error) {
 	c.listVersions, err = newVersionLister(config, httpClient)
 	return err
+}
+
+func (c *cluster) noteExempt(objects []client.Object) error {
+	for _, object := range objects {
+		kind, err := apiutil.GVKForObject(object, c.scheme)
+		if err != nil {
+			return fmt.Errorf("add the exempt type to its scheme: %w", err)
+		}
+		c.exempt[kind.GroupKind()] = true
+	}
+	return nil
 }
 
 // noteDisabled takes the options of the cache's client, which reports a type that the scheme lacks.
@@ -246,7 +260,9 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 func (c *cluster) informersFor(written target) []*informer {
 	var found []*informer
 	for _, each := range allInformers.list() {
-		if each.cluster.root() != c.root() || each.isExempt || !each.hasAnswer.Load() || each.isUnordered.Load() {
+		// A mirror has a write before the store does, so it can't end a wait.
+		ignoresWrites := each.isExempt || each.relay != nil
+		if each.cluster.root() != c.root() || ignoresWrites || !each.hasAnswer.Load() || each.isUnordered.Load() {
 			continue
 		}
 		if scope := each.scope.Load(); scope != nil && scope.covers(written) {

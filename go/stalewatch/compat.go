@@ -128,7 +128,7 @@ func appendSyncPeriod(periods []time.Duration, options any) []time.Duration {
 }
 
 // storeVersion returns the resourceVersion up to which a store has all changes. It is empty before client-go 0.36.
-func storeVersion(store toolscache.Store) string {
+func storeVersion(store readableStore) string {
 	if versioned, ok := store.(interface{ LastStoreSyncResourceVersion() string }); ok {
 		return versioned.LastStoreSyncResourceVersion()
 	}

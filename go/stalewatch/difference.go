@@ -113,7 +113,7 @@ func (i *informer) contents() (contents, error) {
 	} else if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
 		return found, errNotComparable
 	}
-	items, hasItems := readBehind(&i.storeLock, readLimit, i.shared.GetStore().List)
+	items, hasItems := readBehind(&i.storeLock, readLimit, i.store().List)
 	if !hasItems {
 		return found, errNotComparable
 	}

@@ -60,6 +60,10 @@ type Gate[request comparable] struct {
 // lower case, so that its metrics have the same label "controller" as those of controller-runtime.
 func NewGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
 	registerMetrics()
+	return newGate(name, reconciler)
+}
+
+func newGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
 	gate := &Gate[request]{
 		name:       name,
 		spanName:   name + " reconcile",
@@ -109,7 +113,10 @@ func (g *Gate[request]) errShared() error {
 // nil unless the manager is known to come from NewManager.
 func (g *Gate[request]) attach(cluster *cluster) {
 	if cluster != nil {
-		g.resyncs.exportPeriod(g.name, cluster)
+		// Without a manager, each informer and each handler may have its own period.
+		if cluster.relays == nil {
+			g.resyncs.exportPeriod(g.name, cluster)
+		}
 		cluster.controllers.Store(g.name, g)
 		g.cluster.Store(cluster)
 		for _, each := range allInformers.list() {
@@ -167,6 +174,8 @@ func (g *Gate[request]) logMissingSetup(ctx context.Context) {
 	logger := log.FromContext(ctx)
 	if cluster := clusterFrom(ctx); cluster == nil {
 		logger.Error(nil, "The gate sees no writes: create the manager with stalewatch.NewManager")
+	} else if cluster.relays != nil && !cluster.hasInformer.Load() {
+		logger.Info("The gate has no informer to wait for: use stalewatch.NewInformer for the types that you write")
 	} else if !cluster.hasInformer.Load() {
 		logger.Info("The gate knows no informer yet: a NewCache of the manager must keep the option NewInformer")
 	}

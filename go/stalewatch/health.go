@@ -20,6 +20,8 @@ type health struct {
 	// watch waits for changes, which may take any time.
 	overdueReason string
 	dueAt         time.Time
+	// isRejected means that client-go has rejected a relayed list. Until it accepts one, a working watch proves nothing.
+	isRejected bool
 	// deadWatches counts those in a row that have delivered nothing, and have outlived their own timeout.
 	deadWatches int
 	// honorsTimeouts means that the API server has sent a bookmark, or has ended a watch in time. A mock does neither.
@@ -40,6 +42,26 @@ func (h *health) fail(failed failure, now time.Time) {
 	isVague := failed.reason == reasonThrottled || failed.reason == reasonServerError
 	if !isVague || h.last.reason != reasonConversion {
 		h.last = failed
+	}
+}
+
+func (h *health) failUntilAccepted(failed failure, now time.Time) {
+	h.mu.Lock()
+	h.isRejected = true
+	h.mu.Unlock()
+	h.fail(failed, now)
+}
+
+func (h *health) noteAccepted() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.isRejected = false
+}
+
+// endFailure needs the mutex.
+func (h *health) endFailure() {
+	if !h.isRejected {
+		h.last = failure{}
 	}
 }
 
@@ -73,14 +95,14 @@ func (h *health) expectStep(overdueReason string, dueAt time.Time) {
 func (h *health) noteOpen() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.last = failure{}
+	h.endFailure()
 }
 
 // noteAlive is for a watch that has delivered an event, or has ended at its timeout.
 func (h *health) noteAlive(honorsTimeouts bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.last = failure{}
+	h.endFailure()
 	h.deadWatches = 0
 	h.honorsTimeouts = h.honorsTimeouts || honorsTimeouts
 }

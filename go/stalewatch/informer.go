@@ -33,8 +33,9 @@ type informer struct {
 	isReadLive *atomic.Bool
 	syncPeriod time.Duration
 	source     *observedSource
-	// shared is set before isFollowed.
+	// Either shared or relay is set before isFollowed.
 	shared     toolscache.SharedIndexInformer
+	relay      *relay
 	isFollowed atomic.Bool
 	running    sync.Once
 	revealing  sync.Once
@@ -94,8 +95,6 @@ type informer struct {
 func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 	i.shared = shared
 	i.handlers.informer = i
-	i.missing = map[string][]*missingWrite{}
-	i.overdue = map[string]*missingWrite{}
 	handler := toolscache.ResourceEventHandlerDetailedFuncs{
 		AddFunc:    i.onAdd,
 		UpdateFunc: i.onUpdate,
@@ -104,9 +103,43 @@ func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 	if _, err := shared.AddEventHandler(handler); err != nil {
 		log.Log.Error(err, "Stalewatch gets no events from an informer, so waits for it end later", "type", i.kind)
 	}
+	i.register()
+}
+
+func (i *informer) register() {
+	i.missing = map[string][]*missingWrite{}
+	i.overdue = map[string]*missingWrite{}
 	i.isFollowed.Store(true)
 	allInformers.add(i)
 	i.poller.init(i.cluster.limits.check, i.poll)
+}
+
+// informerStatus and readableStore are what the package reads of client-go's informer, or else of a relay's mirror.
+type (
+	informerStatus interface {
+		IsStopped() bool
+		HasSynced() bool
+		LastSyncResourceVersion() string
+	}
+	readableStore interface {
+		GetByKey(key string) (item any, exists bool, err error)
+		List() []any
+		ListKeys() []string
+	}
+)
+
+func (i *informer) status() informerStatus {
+	if i.relay != nil {
+		return &i.relay.mirror
+	}
+	return i.shared
+}
+
+func (i *informer) store() readableStore {
+	if i.relay != nil {
+		return &i.relay.mirror
+	}
+	return i.shared.GetStore()
 }
 
 // noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
@@ -139,7 +172,7 @@ func (i *informer) look(limit time.Duration) snapshot {
 		seen = *last
 	}
 	if current, isRead := readBehind(&i.informerLock, limit, func() snapshot {
-		return snapshot{isStopped: i.shared.IsStopped(), watched: i.shared.LastSyncResourceVersion()}
+		return snapshot{isStopped: i.status().IsStopped(), watched: i.status().LastSyncResourceVersion()}
 	}); isRead {
 		seen.isStopped = current.isStopped
 		seen.watched = current.watched
@@ -164,7 +197,7 @@ func (i *informer) hasSynced() bool {
 	if i.isSynced.Load() {
 		return true
 	}
-	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.shared.HasSynced)
+	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.status().HasSynced)
 	return isSynced
 }
 
@@ -248,6 +281,10 @@ func (i *informer) onRemoval(item any) {
 		return
 	}
 	i.cluster.root().replays.noteChange(object, currentMoment())
+	i.noteRemoval(object)
+}
+
+func (i *informer) noteRemoval(object metav1.Object) {
 	key := keyOf(object)
 	i.poller.wake()
 	i.mu.Lock()
@@ -268,7 +305,7 @@ type storeEntry struct {
 
 func (i *informer) readStore(key string, limit time.Duration) (storeEntry, bool) {
 	return readBehind(&i.storeLock, limit, func() storeEntry {
-		store := i.shared.GetStore()
+		store := i.store()
 		// The version comes first, so that the object is at least as new.
 		version := storeVersion(store)
 		item, _, _ := store.GetByKey(key)

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
@@ -52,12 +52,19 @@ type Settings struct {
 
 // NewManager is [NewManager] with these settings.
 func (s Settings) NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {
+	chosen, err := s.limits()
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
+	}
+	return s.newManager(name, config, options, chosen)
+}
+
+func (s Settings) limits() (limits, error) {
 	if s.MaxWait < 0 {
-		return nil, fmt.Errorf("cannot create the manager %q: MaxWait is %v, but must not be negative", name, s.MaxWait)
+		return limits{}, fmt.Errorf("MaxWait is %v, but must not be negative", s.MaxWait)
 	}
 	wait := cmp.Or(s.MaxWait, defaultMaxWait)
-	limits := limits{wait: wait, doubt: min(wait, maxDoubt), deletion: maxDeletionWait, check: time.Second}
-	return s.newManager(name, config, options, limits)
+	return limits{wait: wait, doubt: min(wait, maxDoubt), deletion: maxDeletionWait, check: time.Second}, nil
 }
 
 const (
@@ -69,20 +76,24 @@ const (
 	defaultSyncPeriod = 10 * time.Hour
 )
 
-func (s Settings) newManager(
-	name string, config *rest.Config, options manager.Options, limits limits,
-) (manager.Manager, error) {
-	chosen := policy{
+func (s Settings) policy(limits limits, logger logr.Logger) policy {
+	return policy{
 		limits: limits,
 		timing: defaultTiming,
 		renews: !s.DisableWatchRenewal,
 		exempt: map[schema.GroupKind]bool{},
-		logger: options.Logger,
+		logger: logger,
 
 		auditEvery:     max(0, cmp.Or(s.AuditEvery, defaultAuditEvery)),
 		delaysReads:    !s.DisableReadWait,
 		firstListLimit: defaultFirstListLimit,
 	}
+}
+
+func (s Settings) newManager(
+	name string, config *rest.Config, options manager.Options, limits limits,
+) (manager.Manager, error) {
+	chosen := s.policy(limits, options.Logger)
 	if chosen.logger.GetSink() == nil {
 		chosen.logger = log.Log
 	}
@@ -91,12 +102,8 @@ func (s Settings) newManager(
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
-	for _, object := range s.Exempt {
-		kind, err := apiutil.GVKForObject(object, cluster.scheme)
-		if err != nil {
-			return nil, fmt.Errorf("cannot create the manager %q: add the exempt type to its scheme: %w", name, err)
-		}
-		cluster.exempt[kind.GroupKind()] = true
+	if err := cluster.noteExempt(s.Exempt); err != nil {
+		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	cluster.lifetime, cluster.end = context.WithCancel(context.Background())
 	cluster.noteDisabled(options.Client.Cache)

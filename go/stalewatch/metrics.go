@@ -3,11 +3,13 @@
 package stalewatch
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -121,29 +123,35 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 }
 
 // registerMetrics is not an init function, so that a program can register a metric of the same name first, and keep it.
-var registerMetrics = sync.OnceFunc(func() {
+var registerMetrics = sync.OnceFunc(func() { registerMetricsWith(metrics.Registry, log.Log) })
+
+// collectors has only pointers, so that they can be compared.
+var collectors = []prometheus.Collector{
+	skips, waitSeconds, timeouts, readWaits, correctedReads, unattributedWrites, reconciles, conflicts,
+	programInfo, packageInfo,
+	requeues, requeueInterval, requeueDelay, requeueLateness,
+	workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
+	watchRenewals, watchRestarts, listFailures, relists, missedEvents,
+	&collector{[]*prometheus.Desc{longestWait}, collectWaits},
+	&collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
+	&collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
+	&collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
+	&collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
+	&collector{[]*prometheus.Desc{verifiedAt, unverified}, collectAudits},
+	&collector{[]*prometheus.Desc{cacheObjects}, collectObjects},
+	&resyncCollector,
+}
+
+// registerMetricsWith may be called more than once for a registerer.
+func registerMetricsWith(registerer prometheus.Registerer, logger logr.Logger) {
 	packageInfo.WithLabelValues(Version).Set(1)
-	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, readWaits, correctedReads, unattributedWrites, reconciles, conflicts,
-		programInfo, packageInfo,
-		requeues, requeueInterval, requeueDelay, requeueLateness,
-		workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
-		watchRenewals, watchRestarts, listFailures, relists, missedEvents,
-		collector{[]*prometheus.Desc{longestWait}, collectWaits},
-		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
-		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
-		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
-		collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
-		collector{[]*prometheus.Desc{verifiedAt, unverified}, collectAudits},
-		collector{[]*prometheus.Desc{cacheObjects}, collectObjects},
-		resyncCollector,
-	} {
-		if err := metrics.Registry.Register(each); err != nil {
-			log.Log.Info("Stalewatch leaves a metric to the collector that has registered it first",
-				"reason", err.Error())
+	for _, each := range collectors {
+		var earlier prometheus.AlreadyRegisteredError
+		if err := registerer.Register(each); err != nil && (!errors.As(err, &earlier) || earlier.ExistingCollector != each) {
+			logger.Info("Stalewatch leaves a metric to the collector that has registered it first", "reason", err.Error())
 		}
 	}
-})
+}
 
 var programOnce sync.Once
 
@@ -223,7 +231,7 @@ func runningCaches(yield func(*informer, []string) bool) {
 	for _, each := range allInformers.list() {
 		scope := each.scope.Load()
 		// A stopped informer would look like a dead watch until its next poll.
-		if scope == nil || each.lookUnlessIdle().isStopped {
+		if scope == nil || each.relay.isHidden() || each.lookUnlessIdle().isStopped {
 			continue
 		}
 		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}

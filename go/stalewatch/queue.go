@@ -40,7 +40,7 @@ func (g *Gate[request]) Options(
 		if limiter != nil {
 			limiter = notingLimiter[request]{TypedRateLimiter: limiter, causes: &g.causes}
 		}
-		return g.wrapQueue(mgr, newQueue(name, limiter))
+		return g.wrapQueue(clusterOf(mgr), mgr.GetLogger(), newQueue(name, limiter))
 	}
 	return options
 }
@@ -59,20 +59,21 @@ func (l notingLimiter[request]) When(req request) time.Duration {
 
 // wrapQueue returns a priority queue only for a priority queue, because event handlers ask a queue for its kind.
 func (g *Gate[request]) wrapQueue(
-	mgr manager.Manager, queue workqueue.TypedRateLimitingInterface[request],
+	home *cluster, logger logr.Logger, queue workqueue.TypedRateLimitingInterface[request],
 ) workqueue.TypedRateLimitingInterface[request] {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.queue != nil {
-		mgr.GetLogger().Error(g.errShared(), "A second controller uses a gate, and polls while an object waits")
+		logger.Error(g.errShared(), "A second controller uses a gate, and polls while an object waits")
 		return queue
 	}
 	g.queue = queue
-	g.expectsCall.Store(true)
-	g.attach(clusterOf(mgr))
-	gated := gatedQueue[request]{TypedRateLimitingInterface: queue, gate: g, logger: mgr.GetLogger()}
+	// A program's own worker may finish a key without handling it.
+	g.expectsCall.Store(home == nil || home.relays == nil)
+	g.attach(home)
+	gated := gatedQueue[request]{TypedRateLimitingInterface: queue, gate: g, logger: logger}
 	prioritized, hasPriorities := queue.(priorityqueue.PriorityQueue[request])
-	g.causes.start(clusterOf(mgr), hasPriorities)
+	g.causes.start(home, hasPriorities)
 	gated.endFirstList = sync.OnceFunc(func() { g.causes.replays.endFirstList(g.causes.firstList, currentMoment()) })
 	if hasPriorities {
 		return &gatedPriorityQueue[request]{gatedQueue: gated, prioritized: prioritized}

@@ -24,6 +24,10 @@ const (
 // WatchWithContext repeats a watch whose connection is refused, as client-go would. Unlike client-go's backoff, this
 // one ends when a write shows that the API server is back. The gate would otherwise hold that object for a minute.
 func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	// Without a context or a manager, nothing would end the attempts when the informer stops.
+	if ctx.Done() == nil && s.informer.cluster.relays != nil {
+		return s.openWatch(ctx, options)
+	}
 	backoff := utilwait.Backoff{Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt}
 	if ctx.Done() == nil {
 		backoff.Cap = maxDelayWithoutContext

@@ -149,7 +149,7 @@ type durations = map[types.NamespacedName]*time.Duration
 func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupResource]durations, isRead bool) {
 	byType = map[schema.GroupResource]durations{}
 	for _, each := range caches {
-		keys, isRead := readBehind(&each.storeLock, scrapeLimit, each.shared.GetStore().ListKeys)
+		keys, isRead := readBehind(&each.storeLock, scrapeLimit, each.store().ListKeys)
 		if !isRead {
 			return nil, false
 		}

@@ -26,7 +26,7 @@ import (
 type observedSource struct {
 	informer *informer
 	next     contextSource
-	// dropsContext is true with controller-runtime 0.20.
+	// dropsContext is true with controller-runtime 0.20, and for a program's own source, which may.
 	dropsContext bool
 	// hasWatched stays false if a custom informer only lists with this source.
 	hasWatched atomic.Bool
@@ -41,7 +41,8 @@ func observeSource(informer *informer, source toolscache.ListerWatcher) toolscac
 	if !hasContext {
 		next = sourceWithoutContext{source}
 	}
-	informer.source = &observedSource{informer: informer, next: next, dropsContext: !hasContext}
+	dropsContext := !hasContext || informer.cluster.relays != nil
+	informer.source = &observedSource{informer: informer, next: next, dropsContext: dropsContext}
 	return toListWatch(informer.source)
 }
 
@@ -62,10 +63,14 @@ func (s *observedSource) revealScope() {
 }
 
 func (s *observedSource) ListWithContext(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	informer := s.informer
-	if _, isPending := informer.progress.lastRelist(); isPending && options.ResourceVersion != "" {
+	if _, isPending := s.informer.progress.lastRelist(); isPending && options.ResourceVersion != "" {
 		return nil, errRelist
 	}
+	return s.list(ctx, options)
+}
+
+func (s *observedSource) list(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+	informer := s.informer
 	if s.hasWatched.Load() {
 		informer.health.expectStep(reasonUnreachable, time.Now())
 		defer func() { informer.health.expectStep(reasonStopped, time.Now()) }()
@@ -139,11 +144,20 @@ func observeCall[result any](
 	} else if err == nil {
 		informer.isUnserved.Store(false)
 		if isFirst := !informer.hasAnswer.Swap(true); isFirst && informer.scope.Load() == nil {
-			log.Log.Error(nil, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
-				"create the cache with the rest.Config and the HTTPClient that NewCache gets", "type", informer.kind)
+			informer.logUnseenRequests()
 		}
 	}
 	return answer, err
+}
+
+func (i *informer) logUnseenRequests() {
+	const problem = "No reconcile waits for an informer, because Stalewatch does not see its requests: "
+	if i.cluster.relays != nil {
+		i.logger().Error(nil, problem+"build its client from the wrapped rest.Config, and pass on its ListOptions")
+		return
+	}
+	log.Log.Error(nil, problem+"create the cache with the rest.Config and the HTTPClient that NewCache gets",
+		"type", i.kind)
 }
 
 // callKey is the usual mark: a value in the context of the request.
@@ -174,13 +188,13 @@ func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
 
 // senderOf returns the informer's call that has sent a GET, or nil. It also returns the request to pass on.
 func (c *cluster) senderOf(request *http.Request) (*call, *http.Request) {
-	if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster.root() == c.root() {
-		return sender, request
-	}
 	query := request.URL.Query()
 	found, _ := pageSizeMarks.Load(query.Get("limit"))
 	mark, ok := found.(pageSizeMark)
 	if !ok || mark.call.informer.cluster.root() != c.root() {
+		if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster.root() == c.root() {
+			return sender, request
+		}
 		return nil, request
 	}
 	query.Del("limit")

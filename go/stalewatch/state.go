@@ -113,7 +113,7 @@ func (i *informer) logState(now time.Time) {
 	found := i.evidence(now)
 	state, reason := found.decide()
 	scope := i.scope.Load()
-	if reason == i.loggedReason || scope == nil || i.isStopped.Load() {
+	if reason == i.loggedReason || scope == nil || i.isStopped.Load() || i.relay.isHidden() {
 		return
 	}
 	i.loggedReason = reason

@@ -21,6 +21,7 @@ import (
 	"go.opentelemetry.io/otel/trace/noop"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
@@ -53,18 +54,28 @@ func reconcileOptions(previous *predecessor) []trace.SpanStartOption {
 // identityOf returns what a reconcile and its waits share. Jaeger matches the tags and the duration of a single span.
 func identityOf(controller string, request any) []attribute.KeyValue {
 	identity := []attribute.KeyValue{attribute.String("stalewatch.controller", controller)}
-	if printable, ok := request.(fmt.Stringer); ok {
-		return append(identity, attribute.String("stalewatch.key", strings.TrimPrefix(printable.String(), "/")))
+	if text, ok := textOf(request); ok {
+		return append(identity, attribute.String("stalewatch.key", strings.TrimPrefix(text, "/")))
 	}
 	return identity
+}
+
+func textOf(request any) (string, bool) {
+	if printable, ok := request.(fmt.Stringer); ok {
+		return printable.String(), true
+	}
+	text, ok := request.(string)
+	return text, ok
 }
 
 // describeReconcile names the object in the span, and the span in the log.
 func describeReconcile(ctx context.Context, span trace.Span, request any) context.Context {
 	if named, ok := request.(reconcile.Request); ok {
 		setObject(span, named.Namespace, named.Name)
-	} else if printable, ok := request.(fmt.Stringer); ok {
-		setObject(span, "", printable.String())
+	} else if name, ok := request.(toolscache.ObjectName); ok {
+		setObject(span, name.Namespace, name.Name)
+	} else if text, ok := textOf(request); ok {
+		setObject(span, "", text)
 	}
 	ids := span.SpanContext()
 	logger := log.FromContext(ctx, "trace_id", ids.TraceID().String(), "span_id", ids.SpanID().String())

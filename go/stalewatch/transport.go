@@ -47,9 +47,15 @@ func (t *transport) route(request *http.Request) (*http.Response, error) {
 		}
 	}
 	target, isResource := parseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix))
+	if !isResource || request.URL.Host != t.cluster.host {
+		return t.next.RoundTrip(request)
+	}
+	if response, isRelayed, err := t.relay(request, target); isRelayed {
+		return response, err
+	}
 	isStream := slices.Contains(connections, target.subresource) ||
 		(request.Method == http.MethodGet && request.URL.Query().Has("watch"))
-	if !isResource || isStream || request.URL.Host != t.cluster.host {
+	if isStream {
 		return t.next.RoundTrip(request)
 	}
 	span := startRequestSpan(request, target)

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"io"
+	"math"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+// frame is one event of a watch as the API server has sent it. Of its object, it has only the key and the version,
+// and a bookmark's annotations.
+type frame struct {
+	metav1.PartialObjectMetadata
+	bytes      []byte
+	isProtobuf bool
+}
+
+const (
+	// lengthSize is that of the number before each protobuf event.
+	lengthSize = 4
+	// readSize holds several ordinary objects.
+	readSize = 16 << 10
+)
+
+// frameDecoder is a watch.Decoder whose objects are frames, except for the Status of an error.
+type frameDecoder struct {
+	body       io.ReadCloser
+	scanner    *bufio.Scanner
+	isProtobuf bool
+}
+
+func newFrameDecoder(body io.ReadCloser, isProtobuf bool) *frameDecoder {
+	scanner := bufio.NewScanner(body)
+	scanner.Buffer(make([]byte, readSize), math.MaxInt32)
+	scanner.Split(splitJSON)
+	if isProtobuf {
+		scanner.Split(splitProtobuf)
+	}
+	return &frameDecoder{body: body, scanner: scanner, isProtobuf: isProtobuf}
+}
+
+func (d *frameDecoder) Close() {
+	_ = d.body.Close()
+}
+
+func (d *frameDecoder) Decode() (watch.EventType, runtime.Object, error) {
+	if !d.scanner.Scan() {
+		if err := d.scanner.Err(); err != nil {
+			return "", nil, err
+		}
+		return "", nil, io.EOF
+	}
+	found := &frame{bytes: slices.Clone(d.scanner.Bytes()), isProtobuf: d.isProtobuf}
+	read := readJSONEvent
+	if d.isProtobuf {
+		read = readProtobufEvent
+	}
+	switch kind, object := read(found.bytes, &found.ObjectMeta); kind {
+	case watch.Added, watch.Modified, watch.Deleted:
+		return kind, found, nil
+	case watch.Bookmark:
+		return kind, found, decode(object, &found.PartialObjectMetadata)
+	case watch.Error:
+		status := &metav1.Status{}
+		return kind, status, decode(object, status)
+	default:
+		return "", nil, errors.New("the response is not a stream of watch events")
+	}
+}
+
+// errorFrame returns the event with which a watch reports the status.
+func errorFrame(status *metav1.Status, isProtobuf bool) []byte {
+	event := &metav1.WatchEvent{Type: string(watch.Error)}
+	event.Object.Raw = encodeStatus(status, isProtobuf)
+	if !isProtobuf {
+		encoded, _ := json.Marshal(event)
+		return encoded
+	}
+	encoded, _ := event.Marshal()
+	return append(binary.BigEndian.AppendUint32(nil, uint32(len(encoded))), encoded...)
+}
+
+func encodeStatus(status *metav1.Status, isProtobuf bool) []byte {
+	typed := *status
+	typed.APIVersion, typed.Kind = "v1", "Status"
+	if !isProtobuf {
+		encoded, _ := json.Marshal(typed)
+		return encoded
+	}
+	envelope := &runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: typed.APIVersion, Kind: typed.Kind}}
+	envelope.Raw, _ = typed.Marshal()
+	encoded, _ := envelope.Marshal()
+	return append(bytes.Clone(protobufPrefix), encoded...)
+}

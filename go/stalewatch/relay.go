@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	// dormantAfter outlasts client-go's longest backoff of one minute, and ends before a cache would count as stalled.
+	dormantAfter = 75 * time.Second
+	// forgottenAfter allows for a reflector that is only held up, as by its client's rate limit or a slow Transform.
+	forgottenAfter = 10 * time.Minute
+)
+
+// relay follows an informer that the package hasn't created, from inside the transport.
+//
+// A factory builds its informers' ListerWatchers itself, so we can't wrap them. The relay takes the reflector's HTTP
+// requests instead, and runs them through the same observedSource as a manager's informer. client-go gets the API
+// server's own bytes, and the relay only reads each object's key and version, which it keeps in a mirror for audits.
+//
+// Two things can only be seen in what the reflector does next. If it lists again instead of watching, it couldn't
+// decode the list. If it sends nothing more, it has stopped: the relay turns dormant, which hides its metrics, and is
+// forgotten later.
+//
+// relay_list.go and relay_watch.go handle the two kinds of request.
+type relay struct {
+	informer *informer
+	key      relayKey
+	mirror   mirror
+
+	isDormant   atomic.Bool
+	isForgotten atomic.Bool
+
+	mu sync.Mutex
+	// requests counts the reflector's requests, so that the end of one can't affect the next.
+	requests int
+	idle     *time.Timer
+	// awaitsReaction is true from a successful list or page until the reflector's next request.
+	awaitsReaction bool
+}
+
+type relayKey struct {
+	reflector string
+	// collection is the path with the selectors.
+	collection string
+}
+
+// relays has those of one rest.Config.
+type relays struct {
+	// client sends renewals and audits. The headers of a reflector's request have a token that may have expired by then.
+	client *http.Client
+
+	mu    sync.Mutex
+	byKey map[relayKey]*relay
+}
+
+// relay returns false for a request that isn't a reflector's, or that we can't follow.
+func (t *transport) relay(request *http.Request, listed target) (*http.Response, bool, error) {
+	if t.cluster.relays == nil || request.Method != http.MethodGet || listed.name != "" || !isReadable(request) {
+		return nil, false, nil
+	}
+	query := request.URL.Query()
+	key := relayKey{reflector: callingReflector(), collection: collectionOf(request.URL.Path, query)}
+	var options metav1.ListOptions
+	if key.reflector == "" || metav1.Convert_url_Values_To_v1_ListOptions(&query, &options, nil) != nil {
+		return nil, false, nil
+	}
+	resumes := options.Watch && (options.SendInitialEvents == nil || !*options.SendInitialEvents)
+	found := t.cluster.relayFor(key, listed, query, resumes)
+	if found == nil {
+		return nil, false, nil
+	}
+	sent := &exchange{transport: t, request: request, number: found.begin(resumes, options.Continue != "")}
+	if resumes && !found.canResume(options.ResourceVersion) {
+		found.end(sent.number, 0)
+		return nil, false, nil
+	}
+	send := found.list
+	if options.Watch {
+		send = found.watch
+	}
+	response, err := send(sent, options)
+	return response, true, err
+}
+
+// isReadable is false if the response may be CBOR or a Table.
+func isReadable(request *http.Request) bool {
+	accepted := request.Header.Get("Accept")
+	return !strings.Contains(accepted, "cbor") && !strings.Contains(accepted, "as=Table")
+}
+
+func collectionOf(path string, query url.Values) string {
+	for _, name := range []string{"labelSelector", "fieldSelector"} {
+		if selector := query.Get(name); selector != "" {
+			path += " " + name + "=" + selector
+		}
+	}
+	return path
+}
+
+// relayFor returns nil for a watch that resumes from a list that we haven't seen.
+func (c *cluster) relayFor(key relayKey, listed target, query url.Values, resumes bool) *relay {
+	all := c.relays
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if found := all.byKey[key]; found != nil {
+		return found
+	}
+	if resumes {
+		for _, other := range all.byKey {
+			if other.key.reflector == key.reflector && other.abandonList() {
+				c.logger.Error(nil, "Informer lists and watches different objects, so its cache can't be right",
+					"list", other.key.collection, "watch", key.collection,
+					"remedy", "Give its ListFunc and WatchFunc the same resource, namespace and selectors.")
+			}
+		}
+		return nil
+	}
+	// Audits would take the objects of other shards for lost events.
+	followed := &informer{cluster: c, kind: listed.GroupResource().String(), isExempt: query.Has("shardSelector")}
+	for kind := range c.exempt {
+		plural, _ := meta.UnsafeGuessKindToResource(kind.WithVersion(listed.Version))
+		followed.isExempt = followed.isExempt || plural == listed.GroupVersionResource
+	}
+	followed.relay = &relay{informer: followed, key: key, mirror: mirror{informer: followed}}
+	followed.source = &observedSource{informer: followed, next: followed.relay}
+	followed.audit = newAudit(followed)
+	followed.register()
+	if all.byKey == nil {
+		all.byKey = map[relayKey]*relay{}
+	}
+	all.byKey[key] = followed.relay
+	return followed.relay
+}
+
+// begin returns the number of the request, and draws the conclusion about the list before it.
+func (r *relay) begin(resumes, continues bool) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.idle != nil {
+		r.idle.Stop()
+	}
+	wasDormant := r.isDormant.Swap(false)
+	if resumes {
+		r.mirror.acceptList()
+	} else if r.awaitsReaction && !continues && !wasDormant {
+		const message = "client-go has listed again instead of watching, and its log has the reason"
+		r.informer.health.failUntilAccepted(failure{reason: reasonUndecodable, message: message}, time.Now())
+		r.informer.count(listFailures, labelDecodeError, purposeCache)
+	}
+	r.awaitsReaction = false
+	r.requests++
+	return r.requests
+}
+
+// canResume is false if the mirror wouldn't stay like the store. Without a version, a watch starts with all objects
+// in any order, so we couldn't renew it.
+func (r *relay) canResume(version string) bool {
+	if r.mirror.HasSynced() && version != "" && version != anyVersion {
+		return true
+	}
+	r.informer.logger().Info("Cannot follow a watch that doesn't continue a known list",
+		"remedy", "Let the informer's ListFunc and WatchFunc pass on the options that they get.")
+	return false
+}
+
+// abandonList returns true if the reflector had yet to react to a list.
+func (r *relay) abandonList() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.awaitsReaction && !r.isDormant.Swap(true)
+}
+
+// end is for the end of a request. Unless another one follows within the limit, the reflector has stopped.
+func (r *relay) end(number int, limit time.Duration) {
+	r.after(number, limit, func() {
+		r.isDormant.Store(true)
+		go r.after(number, forgottenAfter, r.forget)
+	})
+}
+
+// after calls do with the mutex, unless the reflector sends another request first.
+func (r *relay) after(number int, delay time.Duration, do func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.requests != number {
+		return
+	}
+	r.idle = time.AfterFunc(delay, func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if r.requests == number {
+			do()
+		}
+	})
+}
+
+func (r *relay) forget() {
+	r.isForgotten.Store(true)
+	r.informer.poller.wake()
+	// relayFor takes both mutexes in the other order.
+	go func() {
+		all := r.informer.cluster.relays
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		delete(all.byKey, r.key)
+	}()
+}
+
+// isHidden is false for nil.
+func (r *relay) isHidden() bool {
+	return r != nil && r.isDormant.Load()
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// exchange is one request of a relayed reflector. It reaches the relay's own List and Watch through their context.
+type exchange struct {
+	transport *transport
+	request   *http.Request
+	number    int
+	// answers receives what the API server has answered, so that client-go can deal with any failure as it always does.
+	answers chan answered
+}
+
+type answered struct {
+	response *http.Response
+	err      error
+}
+
+type exchangeKey struct{}
+
+func (e *exchange) start() context.Context {
+	e.answers = make(chan answered, 1)
+	return context.WithValue(e.request.Context(), exchangeKey{}, e)
+}
+
+// send returns an error for any status but 200. Unless the request is a renewal, it passes a failure on to answers.
+func (e *exchange) send(ctx context.Context, options metav1.ListOptions) (*http.Response, error) {
+	request := e.request.Clone(ctx)
+	request.URL.RawQuery = withOptions(request.URL.Query(), options).Encode()
+	sent := ctx.Value(callKey{}).(*call)
+	if sent.isRenewal {
+		request.Header.Del("Authorization")
+		response, err := e.transport.cluster.relays.client.Transport.RoundTrip(request)
+		return response, errorIn(request, response, err)
+	}
+	response, err := e.transport.sendForInformer(request, sent)
+	failed := errorIn(request, response, err)
+	// If only the package has canceled the request, a renewal has taken its place.
+	if isReplaced := ctx.Err() != nil && e.request.Context().Err() == nil; failed != nil && !isReplaced {
+		e.answers <- answered{response, err}
+	}
+	return response, failed
+}
+
+// errorIn returns what client-go's REST client would.
+func errorIn(request *http.Request, response *http.Response, err error) error {
+	switch {
+	case err != nil:
+		return &url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}
+	case response.StatusCode != http.StatusOK:
+		return errorOf(response)
+	default:
+		return nil
+	}
+}
+
+// withOptions sets the options that the package changes, and keeps any that this version of client-go may have added.
+func withOptions(query url.Values, options metav1.ListOptions) url.Values {
+	for name, value := range map[string]string{
+		"resourceVersion":      options.ResourceVersion,
+		"resourceVersionMatch": string(options.ResourceVersionMatch),
+	} {
+		if query.Set(name, value); value == "" {
+			query.Del(name)
+		}
+	}
+	if options.SendInitialEvents == nil {
+		query.Del("sendInitialEvents")
+	}
+	if options.TimeoutSeconds != nil {
+		query.Set("timeoutSeconds", strconv.FormatInt(*options.TimeoutSeconds, 10))
+	}
+	return query
+}
+
+func isProtobuf(response *http.Response) bool {
+	return strings.Contains(response.Header.Get("Content-Type"), "protobuf")
+}
+
+// fail hands a failure to the reflector. After a redirect, its requests go somewhere else, where we can't follow.
+func (r *relay) fail(sent *exchange, failed answered) (*http.Response, error) {
+	if failed.err == nil && failed.response.StatusCode < http.StatusBadRequest {
+		r.end(sent.number, 0)
+	} else {
+		r.end(sent.number, dormantAfter)
+	}
+	return failed.response, failed.err
+}
