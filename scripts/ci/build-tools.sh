@@ -108,7 +108,7 @@ stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:
 for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
   build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
-for name in elector fleet-operator gated-peer job-operator racer read-peer resync-peer widget-operator; do build "$name" real-components "./cmd/$name"; done
+for name in client-go-bench elector fleet-operator gated-peer job-operator racer read-peer resync-peer widget-operator; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
 # The module of Jaeger lacks its UI, which `npm run screenshots` needs.
 provide jaeger-query 1.31.0 from_conda_forge jaeger-query jaeger-query=1.31.0

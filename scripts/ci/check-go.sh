@@ -4,7 +4,7 @@ set -euo pipefail
 scripts="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 cd "$scripts/../go/stalewatch"
 
-unformatted="$(gofmt -l . ../../test/real/race-tests ../../tools/real-components/cmd/{fleet-operator,job-operator,racer,read-peer,widget-operator})"
+unformatted="$(gofmt -l . ../../test/real/race-tests ../../tools/real-components/cmd/{client-go-bench,fleet-operator,job-operator,racer,read-peer,widget-operator})"
 if [ -n "$unformatted" ]; then
   echo "run gofmt -w on: $unformatted" >&2
   exit 1

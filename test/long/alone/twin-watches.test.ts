@@ -10,6 +10,8 @@ const PROGRAMS = {
   "go-twin": ["--mode=plain", "--twin"],
   "go-default": ["--mode=default", "--twin"],
   "go-audited": ["--mode=default", "--twin", "--audit-every=1m"],
+  "go-informer-twin": ["--mode=informer-plain", "--twin"],
+  "go-informer": ["--mode=informer-default", "--twin", "--audit-every=1m"],
   "node-twin": ["--mode=alone", "--twin"],
   "node-unaudited": ["--mode=manager", "--twin", "--audit-every=0s"],
   "node-audited": ["--mode=manager", "--twin", "--audit-every=1m"],
@@ -18,6 +20,7 @@ const PROGRAMS = {
 const PAIRS = [
   ["go-default", "go-twin"],
   ["go-audited", "go-twin"],
+  ["go-informer", "go-informer-twin"],
   ["node-unaudited", "node-twin"],
   ["node-audited", "node-twin"],
 ] as const;
@@ -149,6 +152,8 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
       expect(outcomeOf(fault, kind).changes.size).toBe(CREATES.length);
     });
 
+    // A plain informer has no reconciler, and creates nothing.
+    if (kind.includes("informer")) return;
     test("creates no child twice if its store is slow, although its twin does", () => {
       expect(outcomeOf("slow-store", kind).duplicates).toBe(0);
       expect(outcomeOf("slow-store", kindOfTwin).duplicates).toBeGreaterThan(0);
@@ -156,12 +161,16 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
   });
 
   // In TypeScript, a function that blocks stops the whole process, with or without the library.
-  test.each(["go-default", "go-audited"])("%s can be scraped while its index function blocks", (kind) => {
-    expect(outcomeOf("blocked-index", kind)).toMatchObject({ changes: new Map(), failedRequests: 0 });
-  });
+  test.each(["go-default", "go-audited", "go-informer"])(
+    "%s can be scraped while its index function blocks",
+    (kind) => {
+      expect(outcomeOf("blocked-index", kind)).toMatchObject({ changes: new Map(), failedRequests: 0 });
+    },
+  );
 
   describe.each([
     ["go-audited", "go-twin"],
+    ["go-informer", "go-informer-twin"],
     ["node-audited", "node-twin"],
   ])("%s", (kind, kindOfTwin) => {
     test.each(LOST_CHANGES)("logs '%s' by the next audit, although that event was lost", (line) => {

@@ -19,6 +19,7 @@ export type Tool =
   | "kubectl"
   | "helm"
   | "crane"
+  | "client-go-bench"
   | "elector"
   | "informer-bench"
   | "cluster-api"

@@ -4,6 +4,7 @@ import { CRDS, installWidgets, Program } from "./programs.ts";
 export const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   "go-reader": ["--mode=default"],
   "go-writer": ["--mode=default", "--writes"],
+  "go-informer": ["--mode=informer-default"],
   "manager-reader": ["--mode=manager"],
   "manager-writer": ["--mode=manager", "--writes"],
   source: ["--mode=source"],

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,7 +29,7 @@ var (
 	group     = flag.String("group", "", "API group of the Widgets")
 	namespace = flag.String("namespace", "", "namespace of the Widgets")
 	metrics   = flag.String("metrics", "0", "address of the metrics")
-	mode      = flag.String("mode", "default", "plain for controller-runtime alone, default, or kubebuilder")
+	mode      = flag.String("mode", "default", "plain for controller-runtime alone, default, kubebuilder, informer-plain or informer-default")
 	writes    = flag.Bool("writes", false, "create a Widget every 30 seconds")
 	elects    = flag.Bool("elects", false, "run for election")
 	audits    = flag.Duration("audit-every", 0, "time between two audits, or 0 for the default")
@@ -71,6 +72,10 @@ func main() {
 	ctx := ctrl.SetupSignalHandler()
 	if *mode == "kubebuilder" {
 		runAsScaffolded(ctx)
+		return
+	}
+	if strings.HasPrefix(*mode, "informer-") {
+		runInformer(ctx)
 		return
 	}
 	mgr, err := newManager()

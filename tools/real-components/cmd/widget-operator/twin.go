@@ -41,13 +41,19 @@ type twin struct {
 func newTwin(ctx context.Context, mgr ctrl.Manager) *twin {
 	must(mgr.GetFieldIndexer().IndexField(ctx, &Widget{}, roundLabel, roundOf))
 	created := &twin{mgr: mgr}
+	answerSignals(ctx, mgr.GetConfig().Host, mgr.GetHTTPClient(), func() { created.signals.Add(1) })
+	return created
+}
+
+// answerSignals sends one request for each signal.
+func answerSignals(ctx context.Context, host string, httpClient *http.Client, onSignal func()) {
 	signals := make(chan os.Signal, 10)
 	signal.Notify(signals, syscall.SIGUSR2)
 	go func() {
 		for range signals {
-			created.signals.Add(1)
+			onSignal()
 			go func() {
-				if err := created.request(ctx); err != nil {
+				if err := sendRequest(ctx, host, httpClient); err != nil {
 					fmt.Println("request failed:", err)
 					return
 				}
@@ -55,7 +61,6 @@ func newTwin(ctx context.Context, mgr ctrl.Manager) *twin {
 			}()
 		}
 	}()
-	return created
 }
 
 func roundOf(widget client.Object) []string {
@@ -90,11 +95,8 @@ func (t *twin) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result
 		return ctrl.Result{}, nil
 	case err != nil:
 		return ctrl.Result{}, err
-	case widget.Labels["updated"] != "":
-		fmt.Println("updated", request.Name)
-	case request.Name != "slow":
-		fmt.Println("reconciled", request.Name)
 	}
+	report(widget)
 	if request.Name != "first" {
 		return ctrl.Result{}, nil
 	}
@@ -102,6 +104,15 @@ func (t *twin) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result
 		fmt.Println("cannot create child:", err)
 	}
 	return ctrl.Result{RequeueAfter: 5 * time.Second}, nil
+}
+
+func report(widget *Widget) {
+	switch {
+	case widget.Labels["updated"] != "":
+		fmt.Println("updated", widget.Name)
+	case widget.Name != "slow":
+		fmt.Println("reconciled", widget.Name)
+	}
 }
 
 func (t *twin) ensureChild(ctx context.Context) error {
@@ -120,14 +131,14 @@ func (t *twin) ensureChild(ctx context.Context) error {
 	return t.mgr.GetClient().Create(ctx, &Widget{ObjectMeta: child})
 }
 
-// request doesn't use a typed watch, which would hide a broken connection.
-func (t *twin) request(ctx context.Context) error {
-	url := t.mgr.GetConfig().Host + "/api/v1/namespaces/" + *namespace + "/services?watch=true&timeoutSeconds=10"
+// sendRequest doesn't use a typed watch, which would hide a broken connection.
+func sendRequest(ctx context.Context, host string, httpClient *http.Client) error {
+	url := host + "/api/v1/namespaces/" + *namespace + "/services?watch=true&timeoutSeconds=10"
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
 	}
-	response, err := t.mgr.GetHTTPClient().Do(request)
+	response, err := httpClient.Do(request)
 	if err != nil {
 		return err
 	}
