@@ -127,7 +127,7 @@ describe("Jobs without an owner", () => {
     ["random names and a success", [run("m-btf7q", 0, "Failed"), run("m-nmnxq", 60, "Complete")], ["m-*"]],
     ["hashes", [run("m-3fa9c01", 0, "Failed"), run("m-a1z2k3x4", 60, "Failed")], ["m-*", "m-*"]],
     ["a UUID", [run("m-2cb85f3f-4a24-439a-9d99-8017f5e2fc57", 0, "Failed")], ["m-*"]],
-    ["words", [run("m-pgsql", 0, "Failed"), run("m-postgres16", 60, "Failed")], ["m-pgsql", "m-postgres16"]],
+    ["words", [run("m-redis", 0, "Failed"), run("m-postgres16", 60, "Failed")], ["m-redis", "m-postgres16"]],
     ["numbers", [run("m-7", 0, "Failed"), run("m-8", 60, "Complete")], ["m-7"]],
   ])("with %s", (_, jobs, expected) => {
     expect(owners(evaluated(jobs).evaluation)).toEqual(expected);

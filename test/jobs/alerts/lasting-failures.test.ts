@@ -150,6 +150,26 @@ describe("sites that are backed up in turn", () => {
   });
 });
 
+describe("Jobs whose last word may be random", () => {
+  const labels = { "app.kubernetes.io/managed-by": "Helm" };
+
+  it.each([
+    ["are different work if their specs differ", ["app-users", "a"], ["app-roles", "b"], true],
+    ["are different work if nothing shows their input", ["app-users", ""], ["app-roles", ""], true],
+    ["are different from a Job with a revision", ["app-users", "a"], ["app-12", "b"], true],
+    ["are the same work if their specs are equal", ["app-zoilw", "a"], ["app-users", "a"], false],
+    ["are the same work as a Job with a clearly random suffix", ["app-users", "a"], ["app-x7k2p", "b"], false],
+  ])("%s", async (_, [failed, input], [succeeded, otherInput], alerts) => {
+    expect(await run({ fails: true, site: input, metadata: { name: failed, labels } })).toBe(true);
+    expect(await run({ fails: false, site: otherInput, metadata: { name: succeeded, labels } })).toBe(alerts);
+  });
+
+  it("don't wait because other Jobs of the chart have succeeded", async () => {
+    for (const site of ["first", "other"]) await run({ fails: false, site, metadata: { name: `app-${site}`, labels } });
+    expect(await run({ fails: true, site: "third", metadata: { name: "app-third", labels } })).toBe(true);
+  });
+});
+
 describe("Jobs that are deleted a minute after they fail", () => {
   const hook = { name: "migrate", annotations: { "helm.sh/hook": "pre-upgrade" } };
 

@@ -1,13 +1,15 @@
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
-import { annotatedWorkload } from "./workload.ts";
+import { annotatedWorkload, workloadOf } from "./workload.ts";
 
 /** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
 export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
 
 /** After this long without a result, frequent work has stopped. */
 export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
+
+const NO_INPUT = -1;
 
 /** A finished Job. Times are wall time in milliseconds. */
 export interface FinishedRun {
@@ -30,6 +32,8 @@ export interface FinishedRun {
   readonly isRepeat?: boolean;
   /** The Job's `inputHash`, unless all Jobs of its workload are known to do the same work. */
   readonly input?: number;
+  /** Set if the part of its name that looks generated may be a word: its `inputHash`, or `NO_INPUT`. See `isAlike`. */
+  readonly wordInput?: number;
 }
 
 /** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
@@ -47,5 +51,16 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
     laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
     isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
     ...(input !== undefined && { input }),
+    ...(workloadOf(job).mayBeWord && { wordInput: job.spec.inputHash ?? NO_INPUT }),
   };
+}
+
+/**
+ * Whether two runs of one workload can be taken for the same work. `app-users` and `app-roles` may be two Jobs of a chart,
+ * or one with a random suffix, so their specs decide. If the other name is clearly random, its length has to match.
+ */
+export function isAlike(a: FinishedRun, b: FinishedRun): boolean {
+  if (a.job === b.job || (a.wordInput === undefined && b.wordInput === undefined)) return true;
+  if (a.wordInput === undefined || b.wordInput === undefined) return a.job.length === b.job.length || !a.job || !b.job;
+  return a.wordInput === b.wordInput && a.wordInput !== NO_INPUT;
 }

@@ -19,6 +19,8 @@ export interface NamePatterns {
   readonly proven: string;
   /** The parts that look generated are replaced too. */
   readonly guessed: string;
+  /** A part that was replaced has only letters, so it may be an ordinary word, as in `backup-pgsql`. */
+  readonly mayBeWord: boolean;
 }
 
 /** Seconds to nanoseconds since 1970, or minutes since 1970 as in a CronJob's runs. */
@@ -43,20 +45,11 @@ const CUT_HASH = /(?<=-)(?=[a-f]*\d)[\da-f]{12,}-[\da-f]{5,6}$/;
 const UUID = /(?<=^|[-.])(?<!pvc-)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=$|[-.])/;
 const VOLUME = /pvc-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
 
-/** Words that say what a Job works on, so whatever follows them in a name, or is the value of such a label, tells two works apart. */
-export const SUBJECT: RegExp =
-  /^(?:account|customer|database|disk|host|hostname|node|org|partition|port|project|pvc|repo|shard|tenant|user|volume|worker)$/;
-
-/** The characters that Kubernetes generates, and the ordinary words that have only those. */
+/** The characters that Kubernetes generates. */
 const KUBERNETES_SUFFIX = /^[b-df-hj-np-tv-xz24-9]{5}$/;
-const WITHOUT_VOWELS = /sql|http/;
 
-/** Syllables as English spells them. `users` and `backup` consist of these, while `kqeua` and `zoilw` don't. */
-const SYLLABLES =
-  /^(?:(?:s?[cp][hlr]?|[bfg][lr]?|[dt]r|s?t[hrw]?|s[hklmnw]?|s?qu|thr|wh|[dhjklmnrvwxz])?[aeiouy]{1,2}(?:[lmnr]?(?:[bdfgkmpv]|[cst]h?)t?|ck|tch|ll|[lnrwxz])?s?)+$/;
-
-/** Longer words aren't tested for syllables, which keeps that pattern fast. No tool that we know generates longer ones from letters. */
-const MAX_RANDOM_LETTERS = 10;
+/** Letters, and perhaps a short number, as in `redis` or `site12`. Random characters can come out like that too. */
+const WORD = /^[a-z]{3,}\d{0,2}$/;
 
 /** Returns the name with `*` for each generated part. A name without any is returned as it is. */
 export function findPatterns(name: string, hints: NameHints): NamePatterns {
@@ -64,7 +57,9 @@ export function findPatterns(name: string, hints: NameHints): NamePatterns {
   const withoutVersions = replaceVersions(proven, hints);
   // One generated part is enough to make a name unique, so with a proven one, other random words are more likely to name the subject.
   const guessed = replaceRandomWord(withoutVersions, hints, withoutVersions === name);
-  return { proven, guessed: guessed.replaceAll(/\*(?:[-.]\*)+/g, "*") };
+  const kept = guessed.split("-");
+  const mayBeWord = withoutVersions.split("-").some((word) => WORD.test(word) && !kept.includes(word));
+  return { proven, guessed: guessed.replaceAll(/\*(?:[-.]\*)+/g, "*"), mayBeWord };
 }
 
 function replaceProvenParts(name: string, { createdMs, generateName, isFromHelm }: NameHints): string {
@@ -105,8 +100,10 @@ function replaceRandomWord(pattern: string, hints: NameHints, isAnywhere: boolea
     const before = words[index - 1];
     const isLast = index === words.length - 1;
     if (before === undefined || !(isLast || isAnywhere)) return false;
-    if (volume.includes(word) || (SUBJECT.test(before) && /^\d+$/.test(word))) return false;
-    return looksRandom(word, hints) || (isLast && (isSerialNumber(word, before, hints) || isGibberish(word, hints)));
+    if (volume.includes(word)) return false;
+    return (
+      looksRandom(word, hints) || (isLast && (isSerialNumber(word, before, hints) || isExpectedSuffix(word, hints)))
+    );
   });
   return found === -1 ? pattern : words.with(found, "*").join("-");
 }
@@ -117,7 +114,7 @@ function looksRandom(word: string, { hasOwner }: NameHints): boolean {
   if (/^\d*$/.test(word) || (hasOwner && word.length === 32)) return false;
   const isHash = /^[\da-f]{6,}$/.test(word) && /\d/.test(word);
   const takesTurns = /^[a-z\d]{8,}$/.test(word) && /[a-z]\d/.test(word) && /\d[a-z]/.test(word);
-  return isHash || takesTurns || (KUBERNETES_SUFFIX.test(word) && !WITHOUT_VOWELS.test(word));
+  return isHash || takesTurns || KUBERNETES_SUFFIX.test(word);
 }
 
 /** Whether a number counts runs, as in `e2e-48210`. Short or padded ones count shards, and addresses and dates are numbers too. */
@@ -126,13 +123,9 @@ function isSerialNumber(word: string, before: string, { hasOwner }: NameHints): 
   return (hasOwner ? /^[1-9]\d{4,}$/ : /^[1-9]\d{2,}$/).test(word) && !isDate && !/^\d+$/.test(before);
 }
 
-/**
- * Random letters are hard to tell from a product's name, such as `influxdb`. So this only applies where a random suffix is expected:
- * Helm's `randAlphaNum 5`, and the Jobs of a tool that labels each run.
- */
-function isGibberish(word: string, { isFromHelm, runValues = [] }: NameHints): boolean {
-  const isExpected = isFromHelm ? word.length === 5 : runValues.length > 0 && word.length >= 5;
-  if (!isExpected || word.length > MAX_RANDOM_LETTERS || !/^[a-z\d]*[a-z][a-z\d]*$/.test(word)) return false;
-  const letters = word.replace(/(?:db|mq|fs)?\d{0,2}$/, "");
-  return !WITHOUT_VOWELS.test(word) && !SYLLABLES.test(letters);
+/** Whether a word is where a tool puts random characters: five for Helm's `randAlphaNum 5`, and eight if each run has a label. */
+function isExpectedSuffix(word: string, { isFromHelm, runValues = [] }: NameHints): boolean {
+  if (!/^[a-z\d]*[a-z][a-z\d]*$/.test(word)) return false;
+  if (isFromHelm) return word.length === 5;
+  return runValues.length > 0 && (word.length === 8 || (word.length >= 5 && !WORD.test(word)));
 }

@@ -7,7 +7,7 @@ import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import type { CronJobFacts } from "../cronjob/cronjob.ts";
 import { latestMs } from "../cronjob/cronjob-run.ts";
-import { MAX_FREQUENT_INTERVAL_MS } from "./finished-run.ts";
+import { isAlike, MAX_FREQUENT_INTERVAL_MS, toFinishedRun } from "./finished-run.ts";
 import { isRunOfCronJob } from "./job.ts";
 import type { RecordOfRuns } from "./run-record.ts";
 
@@ -38,7 +38,10 @@ export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: nu
 
 /** Returns the grace of a Job without a schedule. A hook gets none, because a deployment has failed with it. */
 export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
-  return record.lastSuccess && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
+  const run = toFinishedRun(job);
+  const successes = [record.lastSuccess ?? [], ...record.recent.filter(({ hasFailed }) => !hasFailed)].flat();
+  const hasSucceeded = successes.some((success) => !run || isAlike(success, run));
+  return hasSucceeded && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
 }
 
 /** A failure counts for at least this long. */

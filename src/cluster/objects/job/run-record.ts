@@ -7,7 +7,7 @@
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
-import { type FinishedRun, toFinishedRun } from "./finished-run.ts";
+import { type FinishedRun, isAlike, toFinishedRun } from "./finished-run.ts";
 import { type InputResult, maskedSinceMs, withInputOf } from "./input-results.ts";
 import { hasFixedName } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
@@ -211,7 +211,7 @@ export class RecordOfRuns implements SavedRuns {
 
   /** Whether a later failure has taken this one's place, even if its Job has been deleted. */
   hasRememberedFailureAfter(failure: FinishedRun): boolean {
-    return this.failures.some((other) => other.isRemembered && isLater(other, failure));
+    return this.failures.some((other) => other.isRemembered && isLater(other, failure) && isAlike(other, failure));
   }
 
   /**
@@ -220,7 +220,9 @@ export class RecordOfRuns implements SavedRuns {
    */
   #failuresLike(run: FinishedRun): readonly FinishedRun[] {
     const { lastSuccess } = this;
-    return this.failures.filter((other) => other.job === run.job || !lastSuccess || !isLater(lastSuccess, other));
+    const isOpen = (other: FinishedRun): boolean =>
+      !lastSuccess || !isLater(lastSuccess, other) || !isAlike(lastSuccess, other);
+    return this.failures.filter((other) => other.job === run.job || (isAlike(other, run) && isOpen(other)));
   }
 
   /** Returns when the work first failed since its last success, given one of those failures. */
@@ -274,7 +276,7 @@ function isLater(run: FinishedRun, earlier: FinishedRun): boolean {
 }
 
 function makesUpFor(success: FinishedRun, failure: FinishedRun): boolean {
-  return isLater(success, failure) && (!failure.isRepeat || success.job === failure.job);
+  return isLater(success, failure) && isAlike(success, failure) && (!failure.isRepeat || success.job === failure.job);
 }
 
 function byEnd(a: FinishedRun, b: FinishedRun): number {

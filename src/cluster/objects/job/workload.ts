@@ -8,7 +8,7 @@ import { compareText, getOrCreate, oneLine } from "../../../library/base/index.t
 import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../library/kube/index.ts";
 import { type RawFinding, shortened } from "../../findings/index.ts";
 import { annotationNames, findAnnotation } from "../cluster/annotations.ts";
-import { findPatterns, type NameHints, SUBJECT } from "./generated-names.ts";
+import { findPatterns, type NameHints } from "./generated-names.ts";
 import { createdMs, isRunOfCronJob } from "./job.ts";
 
 export interface JobWorkload {
@@ -21,6 +21,10 @@ export interface JobWorkload {
   readonly provenKey: string;
   /** The owner's name, or else the Job's, with `*` for each generated part. */
   readonly name: string;
+  /** The guessed part may be an ordinary word, so only their specs can show that two such Jobs do the same work. */
+  readonly mayBeWord?: boolean;
+  /** The labels in `key`, which may have had to shorten them. Such as `repo-name=wiki`. */
+  readonly labels?: readonly string[];
 }
 
 /** Labels that name a run, an attempt or a version, such as `controller-uid`, `run_id`, `try_number` or `helm.sh/chart`. */
@@ -82,10 +86,11 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
     runValues: Object.entries(labels).flatMap(([key, value]) => (namesRun(key) ? value : [])),
   };
   if (owner) return identifyOwned(job, owner, hints);
-  const { proven, guessed } = findPatterns(name, hints);
+  const { proven, guessed, mayBeWord } = findPatterns(name, hints);
   const keyFor = (pattern: string): string =>
     joinKey(`${namespace}/Job/${pattern}`, selectLastingLabels(job, pattern, pattern));
-  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed };
+  const lasting = selectLastingLabels(job, guessed, guessed);
+  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed, mayBeWord, labels: lasting };
 }
 
 /**
@@ -107,7 +112,8 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
   const { namespace = "", name, generateName } = job.metadata;
   // The placeholder keeps the owner's name from being read as a part of the Job's.
   const hide = (text: string): string => `-${text}-`.replace(`-${owner.name}-`, "-@-").slice(1, -1);
-  const pattern = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) }).guessed;
+  const byName = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) });
+  const pattern = byName.guessed;
   const byOwner = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
   const guessedOwner = pattern.includes("*") && byOwner.proven === owner.name ? owner.name : byOwner.guessed;
   const keyFor = (ownerName: string): string => {
@@ -116,7 +122,17 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
     const parts = [...(isNamedAfterOwner ? [] : [jobName]), ...selectLastingLabels(job, jobName, owner.name)];
     return joinKey(`${namespace}/${owner.kind}/${ownerName}`, parts);
   };
-  return { key: keyFor(guessedOwner), provenKey: keyFor(owner.name), name: guessedOwner };
+  return {
+    key: keyFor(guessedOwner),
+    provenKey: keyFor(owner.name),
+    name: guessedOwner,
+    mayBeWord: byName.mayBeWord || (byOwner.mayBeWord && guessedOwner !== owner.name),
+    labels: selectLastingLabels(
+      job,
+      pattern.replace("@", () => guessedOwner),
+      owner.name,
+    ),
+  };
 }
 
 /**
@@ -132,10 +148,8 @@ function selectLastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, s
     .flatMap(([key, value]) => {
       if (PER_RUN_LABEL.test(key) || BOILERPLATE_LABEL.test(key)) return [];
       if (value === shownName || `${value}-*` === shownName) return [];
-      const shortKey = key.slice(key.indexOf("/") + 1);
-      const namesSubject = shortKey.split(/[-._]/).some((word) => SUBJECT.test(word));
       const repeatsName = value.split(/[-._]/).some((word) => generated.has(word) || isCutOff(word, generated));
-      return repeatsName && !namesSubject ? [] : `${shortKey}=${value}`;
+      return repeatsName ? [] : `${key.slice(key.indexOf("/") + 1)}=${value}`;
     })
     .toSorted(compareText);
 }
