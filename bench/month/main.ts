@@ -1,6 +1,6 @@
 // Scores the Job alerts of a simulated month: npm run bench:month [-- FILE] [--days N] [--seed N] [--only NAMESPACE_PATTERN].
-// scenario.ts describes the format of FILE, which defaults to ordinary-month.ts. The sidecar's own code decides the alerts. The rules' waits,
-// Alertmanager and the peer, kubernetes-mixin's KubeJobFailed, are modeled. Exits with 1 if an incident notifies late or not at all.
+// scenario.ts describes the format of FILE, which defaults to ordinary-month.ts. The sidecar's own code decides the alerts, and its pod is
+// replaced every week. The rules' waits, Alertmanager and the peer, kubernetes-mixin's KubeJobFailed, are modeled. Exits with 1 if an incident notifies late or not at all.
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
@@ -9,9 +9,6 @@ import { type Condition, type Firing, firingsOf, type Notification, notify } fro
 import ordinaryMonth from "./ordinary-month.ts";
 import { play } from "./play.ts";
 import { type Incident, MINUTE, type Run, type Scenario } from "./scenario.ts";
-
-/** From the end of an incident's first failed run to its notification. */
-const LIMIT_MINUTES = 35;
 
 /** The `for` of KubeJobFailed. */
 const MIXIN_WAIT_MINUTES = 15;
@@ -55,11 +52,14 @@ console.log(renderTable(headings, [...namespaces.map(countRow), countRow(undefin
 const incidents = month.incidents.filter(({ from }) => from < month.end * MINUTE);
 const incidentRows = incidents.map((incident) => [
   [incident.namespace, incident.work].filter(Boolean).join("/"),
+  String(incident.limitMs / MINUTE),
   ...[ours, mixin].map((outcome) => String(minutesToNotify(incident, outcome) ?? "never")),
 ]);
-console.log(`\n${renderTable(["INCIDENT", "NOTIFIED AFTER MINUTES", "MIXIN"], incidentRows)}`);
-const inTime = incidents.filter((incident) => (minutesToNotify(incident, ours) ?? Infinity) <= LIMIT_MINUTES);
-console.log(`\n${inTime.length} of ${incidents.length} incidents notified within ${LIMIT_MINUTES} minutes.`);
+console.log(`\n${renderTable(["INCIDENT", "LIMIT", "NOTIFIED AFTER MINUTES", "MIXIN"], incidentRows)}`);
+const inTime = incidents.filter(
+  (incident) => (minutesToNotify(incident, ours) ?? Infinity) <= incident.limitMs / MINUTE,
+);
+console.log(`\n${inTime.length} of ${incidents.length} incidents notified in time.`);
 process.exitCode = inTime.length === incidents.length ? 0 : 1;
 
 async function load(path: string): Promise<Scenario> {
@@ -93,10 +93,13 @@ function countRow(name: string | undefined): string[] {
 }
 
 /** Only a notification that brings a new alert about the incident's work counts, because nobody rereads one that was firing already. */
-function minutesToNotify({ namespace, work, from, until }: Incident, { firings, sent }: Outcome): number | undefined {
+function minutesToNotify(
+  { namespace, work, from, until, limitMs }: Incident,
+  { firings, sent }: Outcome,
+): number | undefined {
   const own = failed.filter((run) => run.namespace === namespace && run.work === work && run.created >= from);
   const firstMinute = Math.min(...own.map(({ ended = 0 }) => ended)) / MINUTE;
-  const lastMinute = until / MINUTE + LIMIT_MINUTES;
+  const lastMinute = (until + limitMs) / MINUTE;
   const minutes = firings.flatMap(({ condition, from: startMinute }) => {
     const isAboutIt = condition.namespace === namespace && condition.works.has(work);
     if (!isAboutIt || startMinute < from / MINUTE || startMinute > lastMinute) return [];

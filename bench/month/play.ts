@@ -3,9 +3,10 @@ import { ruleFile } from "../../src/alerting/index.ts";
 import { defaults } from "../../src/sidecar/options.ts";
 import { WatchedSource } from "../../src/cluster/sources/index.ts";
 import { getOrCreate, noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type Condition, minutesIn } from "./notifications.ts";
-import { DAY, type Incident, MINUTE, type Run, type Scenario } from "./scenario.ts";
+import { DAY, HOUR, type Incident, MINUTE, type Run, type Scenario } from "./scenario.ts";
 import { World } from "./world.ts";
 
 export interface PlayOptions {
@@ -23,6 +24,11 @@ export interface PlayedMonth {
   readonly conditions: readonly Condition[];
 }
 
+const STATE = { namespace: "default", name: "stalewatch-state" };
+
+/** When in each week the sidecar's pod is replaced. Several incidents are under way then. */
+const RESTART_MS = 4 * DAY + 11 * HOUR;
+
 /** A prime that spreads the seeds of the namespaces. */
 const SEED_STEP = 7_919;
 
@@ -36,15 +42,15 @@ export async function play(scenario: Scenario, { days, seed, only }: PlayOptions
   const world = new World(cluster, days);
   for (const [index, [namespace, setUp]] of Object.entries(scenario).entries())
     if (only.test(namespace)) setUp(world.toolsFor(namespace, seed + index * SEED_STEP));
-  const stopping = new AbortController();
-  const { evaluation, stopped } = startEvaluation(cluster, stopping.signal);
+  cluster.objects.create(resources.configMaps, { metadata: STATE });
+  let sidecar = startSidecar(cluster);
   const rules = ruleFile().groups.flatMap((group) => group.rules);
   const conditions = new Map<string, Condition>();
   const startMs = cluster.clock.now();
   const end = (days * DAY) / MINUTE + 1;
   for (let minute = 0; minute < end; minute++) {
     await cluster.settle({ advance: startMs + minute * MINUTE - cluster.clock.now() });
-    for (const { workload, name, check, cause, severity, coveredBy, finding } of evaluation.alerts()) {
+    for (const { workload, name, check, cause, severity, coveredBy, finding } of sidecar.evaluation.alerts()) {
       if (coveredBy !== "") continue;
       const [namespace = ""] = workload.split("/");
       const group = [namespace, name, check, cause, severity].join(" ");
@@ -62,32 +68,37 @@ export async function play(scenario: Scenario, { days, seed, only }: PlayOptions
         : world.runs.findLast(({ uid }) => uid === finding?.object.uid)?.work;
       if (work !== undefined) works.add(work);
     }
+    if ((minute * MINUTE) % (7 * DAY) !== RESTART_MS) continue;
+    await sidecar.stop();
+    sidecar = startSidecar(cluster);
   }
-  stopping.abort();
-  await cluster.settle({ advance: 1_000 });
-  await stopped;
+  await sidecar.stop();
   return { end, runs: world.runs, incidents: world.incidents, conditions: [...conditions.values()] };
 }
 
 /** Starts only the part of the sidecar that checks Jobs. Its other measurements would take most of the time. */
-function startEvaluation(
-  cluster: EmbeddedCluster,
-  signal: AbortSignal,
-): { evaluation: LiveEvaluation; stopped: Promise<unknown> } {
+function startSidecar(cluster: EmbeddedCluster): { evaluation: LiveEvaluation; stop: () => Promise<void> } {
   const env = resolveEnv({ clock: cluster.clock, log: noopLog, random: seededRandom(1), meter: noopMeter });
   const options = {
     ...defaults,
     cluster: { server: "embedded", transport: cluster.transport() },
     version: "0",
     thresholds: [],
+    stateConfigMap: STATE,
     probeIntervalMs: 0,
     isOnlyControlPlane: true,
     skipsDiscoveredTypes: true,
   };
   const source = new WatchedSource(options, env);
   const evaluation = new LiveEvaluation(source, options, env);
+  const stopping = new AbortController();
+  const stopped = Promise.all([source.discovery, ...evaluation.tasks].map((task) => task.run(stopping)));
   return {
     evaluation,
-    stopped: Promise.all([source.discovery, ...evaluation.tasks].map((task) => task.run({ signal }))),
+    async stop() {
+      stopping.abort();
+      await cluster.settle({ advance: 1_000 });
+      await stopped;
+    },
   };
 }

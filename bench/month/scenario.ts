@@ -36,6 +36,8 @@ export interface JobSettings
   /** Which Jobs of the namespace really do the same work. Only the scoring reads it. Defaults to "". */
   readonly work?: string;
   readonly owner?: Owner;
+  /** The container's environment. */
+  readonly env?: Readonly<Record<string, string>>;
   /** `ttlSecondsAfterFinished`. */
   readonly ttl?: number;
 }
@@ -64,6 +66,8 @@ export interface Incident {
   readonly work: string;
   readonly from: number;
   readonly until: number;
+  /** How soon after the end of its first failed run it must notify. */
+  readonly limitMs: number;
 }
 
 /** Returns a number from 0 to 1. Each namespace has its own seeded sequence. */
@@ -100,6 +104,6 @@ export interface Tools {
   readonly cronJob: (settings: CronJobSettings, plan: () => Attempts) => void;
   /** Creates a custom resource that can own Jobs. */
   readonly owner: (group: string, kind: string, name: string) => Owner;
-  /** Declares an incident for the scoring, and returns a function that says whether it's under way. The scenario must fail the runs. */
-  readonly incident: (work: string, from: number, until: number) => () => boolean;
+  /** Declares an incident for the scoring, and returns a function that says whether it's under way. The scenario must fail the runs. The limit defaults to 35 minutes. */
+  readonly incident: (work: string, from: number, until: number, limitMs?: number) => () => boolean;
 }

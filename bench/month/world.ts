@@ -67,8 +67,8 @@ export class World {
       history: (succeeded, failed) => this.#history(succeeded, failed),
       cronJob: (settings, plan) => this.#cronJob(namespace, settings, plan),
       owner: (group, kind, name) => this.#owner({ group, kind, namespace, name }),
-      incident: (work, from, until) => {
-        this.incidents.push({ namespace, work, from, until });
+      incident: (work, from, until, limitMs = 35 * MINUTE) => {
+        this.incidents.push({ namespace, work, from, until, limitMs });
         return () => this.#now() >= from && this.#now() < until;
       },
     };
@@ -98,7 +98,9 @@ export class World {
 
   #job(namespace: string, settings: JobSettings, done: (run: Run) => void = () => {}): Run {
     const { name, generateName, labels, annotations, owner, ttl, backoffLimit = 0, waitMs, work = "" } = settings;
-    const template = { spec: { restartPolicy: "Never", containers: CONTAINERS } };
+    const env = Object.entries(settings.env ?? {}).map(([key, value]) => ({ name: key, value }));
+    const containers = env.length > 0 ? CONTAINERS.map((container) => ({ ...container, env })) : CONTAINERS;
+    const template = { spec: { restartPolicy: "Never", containers } };
     const created = this.#cluster.objects.create(resources.jobs, {
       metadata: omitUndefined({ namespace, name, generateName, labels, annotations, ownerReferences: owner }),
       spec: omitUndefined({ backoffLimit, completions: 1, parallelism: 1, ttlSecondsAfterFinished: ttl, template }),
