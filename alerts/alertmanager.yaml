@@ -1,7 +1,12 @@
 # Generated from src/alerting: npm run generate. Changes made here are lost.
 # For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations.
-# A Slack receiver needs a title and a text, or its message is empty: see docs/alerts.md.
 # The last 4 inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.
+# For Slack, add this to a receiver. Without the text, its messages would be empty.
+#   slack_configs:
+#     - api_url_file: /etc/alertmanager/slack-url
+#       send_resolved: true
+#       title: '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ or .CommonLabels.alertname "Stalewatch" }}{{ with .CommonLabels.namespace }} in {{ . }}{{ end }}'
+#       text: "{{ range $i, $alert := .Alerts }}{{ if lt $i 10 }}\n{{- if eq .Status \"resolved\" }}Resolved: {{ .Annotations.summary }}{{ else }}{{ .Annotations.summary }}\n{{ .Annotations.description }}{{ end }}\n\n{{ else if eq $i 10 }}Alertmanager shows the other alerts.{{ end }}{{ end }}"
 route:
   receiver: platform
   group_by:

@@ -292,7 +292,7 @@ groups:
       - record: owner:stalewatch_internal_alert_since:min
         expr: |-
           label_replace(
-            min by (cluster, namespace, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by) (
+            min by (cluster, namespace, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by, sidecar) (
               (
                 stalewatch_finding_alert_since_timestamp_seconds
                 or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
@@ -307,7 +307,7 @@ groups:
       # The workloads whose trouble began before the installation.
       - record: owner:stalewatch_internal_old:group
         expr: |-
-          group by (cluster, namespace, owner_kind, owner_name, work_name) (
+          group by (cluster, namespace, owner_kind, owner_name, work_name, sidecar) (
             last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
             < on (cluster) group_left () cluster:stalewatch_installed:timestamp
           )
@@ -316,9 +316,9 @@ groups:
       - record: cause:stalewatch_internal_blocked_owners:count
         expr: |-
           label_replace(label_replace(label_replace(label_replace(
-            sum by (cluster, namespace, cause, severity) (
+            sum by (cluster, namespace, cause, severity, sidecar) (
               label_replace(
-                count by (cluster, alert_namespace, cause, severity) (owner:stalewatch_internal_alert_since:min{alert="StalewatchJobsBlocked"}),
+                count by (cluster, alert_namespace, cause, severity, sidecar) (owner:stalewatch_internal_alert_since:min{alert="StalewatchJobsBlocked"}),
                 "namespace", "$1", "alert_namespace", "(.+)")
             ),
             "program", "$1", "cause", "scheduler (.+)"),
@@ -329,7 +329,7 @@ groups:
       # has the same problem.
       - alert: StalewatchJobStuck
         expr: |-
-          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
+          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
             owner:stalewatch_internal_alert_since:min{alert="StalewatchJobStuck", covered_by=""}
           )
         for: 2m
@@ -338,28 +338,26 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "is stuck"
+            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
             }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
             cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
+            is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name
-            }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
-            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+            This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+            "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
+            {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
       # Fires if the last run of a CronJob or another Job has failed, or keeps failing. Work that runs again
       # within half an hour only alerts once it keeps failing. Retrying or failing again doesn't raise a new
       # alert.
       - alert: StalewatchJobFailed
         expr: |-
-          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
+          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
             owner:stalewatch_internal_alert_since:min{alert="StalewatchJobFailed", covered_by=""}
           )
         for: 2m
@@ -368,28 +366,26 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "has
-            failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}.
-            First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
+            }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
+            cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
+            has failed: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name
-            }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{
-            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{
+            This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+            "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
+            {{ . }}{{ end }} --logs{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{
             end }}
       # Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers
       # causes that several owners share.
       - alert: StalewatchJobOwnerStuck
         expr: |-
-          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
+          time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
             owner:stalewatch_internal_alert_since:min{alert="StalewatchJobOwnerStuck", covered_by=""}
           )
         for: 2m
@@ -398,22 +394,20 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ or .state "is stuck"
+            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
             }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
             cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
+            is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_name=%q})` (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_name | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name
-            }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
-            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+            This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+            "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
+            {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
       # Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is
       # a controller or a scheduler, the alert carries that component's program_id label.
       - alert: StalewatchJobsBlocked
@@ -441,17 +435,14 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time() *
             stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause
             (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if
-            not $labels.namespace }}, among them {{ .namespace }}/{{ .owner_name }}{{ end }}: {{ .message }}{{ end }}
-            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{ .message }}{{ end }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as of {{
+            .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-            cause=%q, namespace=~%q})` (or $labels.cluster "") (or $labels.cluster "") $labels.cause (or
-            $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
-            .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
-            --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
-            end }}{{ end }}
+            Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ with $labels.sidecar
+            }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{
+            with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{
+            reReplaceAll ".+:" "" . }}{{ end }}
       # Since when each lease has been expired.
       - record: lease:stalewatch_internal_expired_since:min
         expr: |-
@@ -497,7 +488,7 @@ groups:
       # installing Stalewatch doesn't cause a flood of alerts.
       - alert: StalewatchOldFindings
         expr: |-
-          count by (cluster) (owner:stalewatch_internal_old:group)
+          count by (cluster, sidecar) (owner:stalewatch_internal_old:group)
         for: 5m
         keep_firing_for: 6m
         labels:
@@ -505,17 +496,15 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was
-            installed: {{ $value }}{{ with printf `owner:stalewatch_internal_old:group{cluster=%q}` (or $labels.cluster
-            "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{
-            with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{
-            end }}){{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}
+            installed: {{ $value }}{{ with printf `time() * owner:stalewatch_internal_old:group{cluster=%q}` (or
+            $labels.cluster "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i }},
+            {{ end }}{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }} and
+            more{{ end }}{{ end }}){{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
+            end }}{{ end }}
           description: >-
-            They won't alert individually until a run has succeeded. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_info{cluster=%q})` (or
-            $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
-            deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs --sidecar {{ .Labels.sidecar_address }}{{
-            else }}stalewatch jobs{{ end }}
+            They won't alert individually until a run has succeeded. Next: {{ with $labels.sidecar }}kubectl -n {{
+            reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with
+            $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
   - name: stalewatch.skips
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "./generate/flags-doc.ts";
-import { alertmanagerFile, alertmanagerNotes, inhibitionsFile } from "../src/alerting/index.ts";
+import { alertmanagerFile, alertmanagerNotes, inhibitionsFile, slackMessage } from "../src/alerting/index.ts";
 import { dashboardFiles } from "../src/dashboards/index.ts";
 import { LAGGING_REASONS, STALLED_REASONS } from "../src/alerting/stale-reasons.ts";
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
@@ -31,6 +31,7 @@ const REASONS_OF_ALERT: Readonly<Record<string, typeof STALLED_REASONS>> = {
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...ruleFiles(),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
+  "charts/stalewatch/slack.yaml": () => yaml(slackMessage, ["The title and the text of a Slack message."]),
   "alerts/inhibitions.yaml": () => yaml(inhibitionsFile(), alertmanagerNotes.inhibitions),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/reference/all-alerts.md": allAlertsDoc,

@@ -7,6 +7,7 @@
 // A "program" is a workload that runs controllers, and a "target" is one that the sidecar scrapes. "The library" means
 // either of Stalewatch's own, in TypeScript or in Go.
 export * from "./alertmanager/config.ts";
+export { slackMessage } from "./alertmanager/slack.ts";
 export * from "./rules/rule-file.ts";
 export { templateProblem } from "./rules/template.ts";
 export { selectorProblem } from "./selector.ts";

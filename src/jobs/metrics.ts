@@ -108,12 +108,13 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_alert_since_timestamp_seconds",
     type: "gauge",
-    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. work_name tells apart the works of one owner or name. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
+    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. work_name tells apart the works of one owner or name. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. sidecar is the namespace, the Deployment and the status port of this sidecar, if it runs in a pod. Also has the labels listed in --owner-labels.",
     labels: {
       ...alertLabels,
       severity: ["warning", "critical"],
       alert_namespace: "open",
       covered_by: "open",
+      sidecar: "open",
       ...Object.fromEntries(names.map((name) => [name, "open"] as const)),
     },
     stability: "ALPHA",
@@ -132,8 +133,16 @@ export const installed: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the text for an alert: the name of the Job if the owner has another one, the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
-  labels: { ...alertLabels, job_name: "open", state: "open", message: "open", first_message: "open", log_line: "open" },
+  help: "Always 1. Carries the text for an alert: the Job or its owner as the subject, the name of the Job if that is its owner, the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
+  labels: {
+    ...alertLabels,
+    subject: "open",
+    job_name: "open",
+    state: "open",
+    message: "open",
+    first_message: "open",
+    log_line: "open",
+  },
   stability: "ALPHA",
   perObject: true,
 };

@@ -12,12 +12,14 @@ export const sidecarInfo: MetricDefinition<"sidecar_namespace" | "sidecar_name" 
 /** The name of a Deployment, the hash of its template, and a generated suffix. */
 const POD_OF_DEPLOYMENT = /^([-a-z\d]+)-[4-9bcdf]{6,10}-[b-df-hj-np-tv-xz24-9]{5}$/;
 
-/** Exports the Deployment and not the pod, which may be gone when a user reads the notification. */
-export function publishLocation(meter: Env["meter"], pod: ObjectRef | undefined, url: string | undefined): void {
+/** Exports the Deployment and not the pod, which may be gone when a user reads the notification. Returns the same as one label's value. */
+export function publishLocation(meter: Env["meter"], pod: ObjectRef | undefined, url: string | undefined): string {
   const name = POD_OF_DEPLOYMENT.exec(pod?.name ?? "")?.[1];
-  if (!pod?.namespace || !name || !url) return;
+  if (!pod?.namespace || !name || !url) return "";
   meter
     .gauge(sidecarInfo)
     .labels({ sidecar_namespace: pod.namespace, sidecar_name: name, sidecar_address: url })
     .set(1);
+  const port = /^http:\/\/127\.0\.0\.1:(\d+)/.exec(url)?.[1];
+  return port ? `${pod.namespace}/${name}:${port}` : "";
 }

@@ -39,6 +39,7 @@ export class Sidecar {
   readonly #program: string;
   readonly #meter: PrometheusMeter;
   readonly #urls: PromiseWithResolvers<ListenerUrls> = Promise.withResolvers<ListenerUrls>();
+  #location = "";
 
   /** `program` is how the user starts Stalewatch in a shell, for the commands on the status page. */
   constructor(options: SidecarOptions, program: string = "stalewatch") {
@@ -76,7 +77,7 @@ export class Sidecar {
           env,
           signal,
           onListening: (urls) => {
-            publishLocation(this.#meter, settings.ownPod, urls.status);
+            this.#location = publishLocation(this.#meter, settings.ownPod, urls.status);
             this.#urls.resolve(urls);
           },
         },
@@ -89,7 +90,7 @@ export class Sidecar {
   }
 
   #workload(client: KubeClient, env: Env, signal: AbortSignal): Workload {
-    const monitor = new ClusterMonitor({ holdsRoutine: true, ...this.#options }, env);
+    const monitor = new ClusterMonitor({ holdsRoutine: true, location: () => this.#location, ...this.#options }, env);
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
       parts: [

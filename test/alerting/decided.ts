@@ -46,11 +46,13 @@ export function withDecisions(all: readonly Series[]): Series[] {
     const finding = findings.find(({ labels }) => labels["name"] === name && labels["namespace"] === namespace);
     if (info.metric !== "stalewatch_finding_info" || !finding) return [];
     const state = finding.labels["check"] === "job-failed" ? "has failed" : "is stuck";
+    const { owner_kind: kind = "", owner_name: owner = "", object_namespace: inNamespace = namespace } = finding.labels;
+    const subject = `${kind} ${inNamespace}/${owner}`;
     return [
       {
         ...info,
         metric: "stalewatch_finding_alert_info",
-        labels: { ...info.labels, ...alertLabels(finding), state, message },
+        labels: { ...info.labels, ...alertLabels(finding), subject, state, message },
       },
     ];
   });

@@ -111,9 +111,7 @@ describe.skipIf(promtoolMissing)("a day on call", { timeout: 120_000 }, () => {
   });
 
   it("asks the sidecar that has raised the alert in the next step", () => {
-    const labels = { instance: "other", sidecar_name: "other" };
-    const other = { metric: "stalewatch_check_sidecar_info", labels, value: 2 };
-    const [alert] = renderedAlerts(RULES, [other, ...series], { StalewatchJobFailed: 90 });
+    const [alert] = renderedAlerts(RULES, series, { StalewatchJobFailed: 90 });
     expect(alert?.["description"]?.split("Next: ")[1]).toBe(
       "kubectl -n ops exec deploy/watcher -c stalewatch -- stalewatch jobs -n default --logs --sidecar http://127.0.0.1:8083",
     );

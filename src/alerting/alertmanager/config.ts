@@ -2,6 +2,7 @@ import type { MixinSettings } from "../settings.ts";
 import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
 import { type Matcher, alertNamed } from "./matchers.ts";
 import { RECEIVERS, rootRoute, type Route } from "./routes.ts";
+import { slackNote } from "./slack.ts";
 
 interface AlertmanagerSettings extends MixinSettings {
   readonly ownerLabels?: readonly string[];
@@ -15,14 +16,12 @@ export interface AlertmanagerFile {
 
 const RECEIVERS_NOTE = "The receivers won't send anything until you add your integrations.";
 
-const SLACK_NOTE = "A Slack receiver needs a title and a text, or its message is empty: see docs/alerts.md.";
-
 /** What to do before the output works, as lines of a comment. */
 export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operator", readonly string[]>> = {
   file: [
     `For Alertmanager 0.25 or newer. ${RECEIVERS_NOTE}`,
-    SLACK_NOTE,
     `The last ${stackInhibitions.length} inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.`,
+    ...slackNote("slack_configs", "api_url_file: /etc/alertmanager/slack-url", "send_resolved"),
   ],
   inhibitions: [
     "Optional inhibit_rules for Alertmanager 0.25 or newer. They hide the warnings that another alert about the same program explains,",
@@ -31,10 +30,10 @@ export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operat
   ],
   operator: [
     RECEIVERS_NOTE,
-    SLACK_NOTE,
     "Create this object in the namespace of the Alertmanager, and set spec.alertmanagerConfigMatcherStrategy.type of the",
     "Alertmanager to OnNamespaceExceptForAlertmanagerNamespace. Otherwise it applies only to the alerts of one namespace.",
     "With kube-prometheus-stack, also replace its default inhibitions: see docs/alerts.md.",
+    ...slackNote("slackConfigs", "apiURL: {name: slack, key: url}", "sendResolved"),
   ],
 };
 

@@ -29,7 +29,7 @@ export function annotationsOf(
   // Many receivers show only the summary and the description.
   const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
   return {
-    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${summary.includes(AS_OF) ? "" : AS_OF}`,
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${summary.includes(AS_OF_VALUE) ? "" : AS_OF}`,
     description: `${description} Next: ${next}${links}`,
     ...(status && { status_url: status }),
     ...(runbook && { runbook_url: runbook }),

@@ -71,6 +71,7 @@ type SidecarSettings = Omit<
   | "holdsRoutine"
   | "keepsDeletedFailures"
   | "keepsLogsOf"
+  | "location"
   | "maxObjects"
   | "metricsBindAddress"
   | "ownerRules"

@@ -17,6 +17,8 @@ export interface AlertSeriesOptions {
   readonly ownerLabels: OwnerLabels | undefined;
   /** Returns the masked line of a finding's log that names the cause. Undefined unless the user wants it in alerts. */
   readonly logLineOf: ((finding: Finding) => string | undefined) | undefined;
+  /** Returns where this sidecar runs, such as `ops/stalewatch:8083`, so that an alert's next step can ask it. */
+  readonly location: (() => string) | undefined;
   readonly meter: Env["meter"];
 }
 
@@ -54,20 +56,21 @@ export class AlertSeries {
     this.#ownerLabels = new Map(known);
     // An alert waits for its owner labels, because getting them later would make it a second alert.
     const ready = alerts.filter(({ workload }) => this.#ownerLabels.has(workload));
+    const sidecar = this.#options.location?.() ?? "";
     const since = [...Map.groupBy(ready, notificationKey).values()].flatMap((group) => {
       const shared = keepSharedLabels(group.map(({ workload }) => this.#ownerLabels.get(workload) ?? {}));
       return group.map(
-        (alert) => [{ ...identityOf(alert), ...routingOf(alert), ...shared }, alert.sinceMs / 1_000] as const,
+        (alert) => [{ ...identityOf(alert), ...routingOf(alert), sidecar, ...shared }, alert.sinceMs / 1_000] as const,
       );
     });
     this.#since.replace(since);
     this.#info.replace(ready.map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
   }
 
-  #textsOf({ workload, state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
-    const job = finding?.object.kind === "Job" ? finding.object.name : "";
+  #textsOf(alert: WorkloadAlert): SeriesLabels {
+    const { state, message, firstMessage, finding } = alert;
     return {
-      job_name: job === parseWorkloadKey(workload).name ? "" : messageLabel(job),
+      ...subjectOf(alert),
       state,
       message: messageLabel(message),
       first_message: messageLabel(firstMessage),
@@ -79,6 +82,19 @@ export class AlertSeries {
 export function workloadLabels(key: string): SeriesLabels {
   const { namespace, kind, name, work } = parseWorkloadKey(key);
   return { namespace, owner_kind: kind, owner_name: name, ...(work && { work_name: messageLabel(work) }) };
+}
+
+/** Names real objects, which a person can look up. A pattern such as `sync-*` only serves to group them. */
+function subjectOf({ workload, finding, retriedBy }: WorkloadAlert): SeriesLabels {
+  const { namespace, ...key } = parseWorkloadKey(workload);
+  const owner = finding?.owner ?? key;
+  const job = finding?.object.kind === "Job" ? finding.object.name : (retriedBy ?? "");
+  const name = owner.kind === "Job" && job ? job : owner.name;
+  const labels = finding?.workLabels ? ` (${finding.workLabels.join(", ")})` : "";
+  return {
+    subject: messageLabel(`${owner.kind} ${namespace && `${namespace}/`}${name}${labels}`),
+    job_name: job === name ? "" : messageLabel(job),
+  };
 }
 
 function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabels {

@@ -361,15 +361,19 @@ function workloadFields(
   resource: Pick<Resource, "group" | "kind">,
   object: DeepReadonly<KubeObject>,
   owner: Finding["owner"],
-): Pick<Finding, "workload" | "workloadKey"> {
+): Pick<Finding, "workload" | "workloadKey" | "workLabels"> {
   const isCronJob = resource.kind === resources.cronJobs.kind && resource.group === resources.cronJobs.group;
   const workload = isJobType(resource)
     ? workloadOf(object as DeepReadonly<Job>)
     : isCronJob && annotatedWorkload(object);
   if (!workload) return {};
-  const { key, name } = workload;
+  const { key, name, labels = [] } = workload;
   const isPlain = key === `${object.metadata.namespace ?? ""}/${owner.kind}/${name}`;
-  return { ...(name !== owner.name && { workload: name }), ...(!isPlain && { workloadKey: key }) };
+  return {
+    ...(name !== owner.name && { workload: name }),
+    ...(!isPlain && { workloadKey: key }),
+    ...(labels.length > 0 && { workLabels: labels }),
+  };
 }
 
 /** Frequent work waits before it alerts, unless the user has set how long a failure may last. */

@@ -74,7 +74,8 @@ export class LiveEvaluation implements JobsEvaluation {
       });
     };
     const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
-    this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf: options.logLineOf, env });
+    const { logLineOf, location } = options;
+    this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf, location, env });
     this.#stores = savedStates ? this.#openStores(savedStates, options, env) : [];
     const followNamespaces: SourceTask["run"] = async ({ signal }) => {
       while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))

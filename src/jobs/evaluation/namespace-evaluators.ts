@@ -33,6 +33,8 @@ export interface LiveOptions
   readonly stateConfigMap?: ObjectRef | undefined;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
   readonly ownerLabels?: readonly string[];
+  /** See `AlertSeriesOptions`. Defaults to none. */
+  readonly location?: () => string;
   /** Returns the log line that the alert of a finding quotes. Defaults to none. */
   readonly logLineOf?: ((finding: Finding) => string | undefined) | undefined;
 }

@@ -21,9 +21,16 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
   it("have at most 1,000 characters of templates and two queries in an alert, unless it has a step for each reason or looks up its sidecar", () => {
     for (const { alert, text } of templates) {
       const hasSteps = alert === "StalewatchWatchStalled";
-      const asksSidecar = text.includes("stalewatch_check_sidecar_info");
+      const asksSidecar = text.includes(" --sidecar ");
       expect.soft(text.length, alert).toBeLessThanOrEqual(hasSteps ? 3_000 : asksSidecar ? 1_550 : 1_000);
       expect.soft(text.match(/\bquery\b/g)?.length ?? 0, alert).toBeLessThanOrEqual(hasSteps || asksSidecar ? 3 : 2);
+    }
+  });
+
+  it("run one query for a Job alert, whose number has no limit", () => {
+    for (const { alert, text } of templates.filter((one) => /Job|OldFindings/.test(one.alert ?? ""))) {
+      const withTexts = text.replace('range query "vector(time())"', "");
+      expect.soft(withTexts.match(/\bquery\b/g), alert).toHaveLength(1);
     }
   });
 

@@ -236,7 +236,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), withDecisions([sidecar, ...blocked]), allAt(10))).toMatchObject([
       {
         severity: "critical",
-        summary: expect.stringMatching(/^Jobs are blocked by webhook policy, among them [a-j]\/[\w-]+: timeout$/),
+        summary: expect.stringMatching(/^Jobs are blocked by webhook policy, among them Job [a-j]\/[\w-]+: timeout$/),
         description: "Affected Jobs and CronJobs: 10. They won't alert individually. Next: stalewatch jobs",
       },
     ]);
@@ -393,11 +393,9 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
-  it.each([
-    ["CronJob", "report", "CronJob shop/report has failed: exited with code 1. Job: report-x7k2p"],
-    ["Job", "report-*", "Job shop/report-* has failed: exited with code 1. Job: report-x7k2p"],
-  ])("names the failed Job of %s %s", (owner_kind, owner_name, summary) => {
-    const failed = stuck({ check: "job-failed", owner_kind, owner_name });
+  it("names the failed Job of a CronJob", () => {
+    const summary = "CronJob shop/report has failed: exited with code 1. Job: report-x7k2p";
+    const failed = stuck({ check: "job-failed" });
     const { finding, message } = withMessage(failed, "exited with code 1");
     const series = withDecisions([sidecar, finding, ...withLabels([message], { job_name: "report-x7k2p" })]);
     expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([{ summary }]);

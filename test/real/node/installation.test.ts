@@ -1,11 +1,11 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHART, helm, kubectl } from "../chart/tools.ts";
 import { eventually, type Json, samplesOf } from "../harness/index.ts";
 import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
-import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { jobSpecOf, NodeNamespace, PATIENCE } from "./node-namespace.ts";
 import { EXAMPLE, pushExample } from "./operators/example.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
@@ -134,6 +134,8 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     return rows.find(({ resources }) => resources.includes("backups.example.com"));
   }
 
+  const billingAlerts = async (): Promise<string[]> =>
+    (await scrape(token)).page.split("\n").filter((line) => /^stalewatch_finding_alert_.*"billing"/.test(line));
   const jobsOfSidecar = (namespace: string): Promise<string> => askSidecar("jobs", "-n", namespace);
 
   test("is scraped only with the token of Prometheus", async () => {
@@ -165,6 +167,33 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     await expect.poll(() => jobsOfSidecar("shop"), poll).toContain("1 of 1 Job healthy");
   });
 
+  test("keeps the alert about a deleted Helm hook through an upgrade, until the hook succeeds", async () => {
+    await NodeNamespace.create(node(), "billing");
+    const kubeconfig = `--kubeconfig=${node().kubeconfig()}`;
+    const chart = join(node().directory, "billing");
+    mkdirSync(join(chart, "templates"), { recursive: true });
+    writeFileSync(join(chart, "Chart.yaml"), JSON.stringify({ apiVersion: "v2", name: "billing", version: "1.0.0" }));
+    const annotations = { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": "hook-failed,hook-succeeded" };
+    const spec = jobSpecOf({ script: "exit {{ .Values.code }}", spec: { backoffLimit: 0 } });
+    const hook = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "migrate", annotations }, spec };
+    writeFileSync(join(chart, "templates/hook.yaml"), JSON.stringify(hook));
+    const install = (code: number): Promise<string> =>
+      helm("install", `billing-${code}`, chart, "-n", "billing", `--set=code=${code}`, kubeconfig);
+    const poll = { timeout: PATIENCE.timeoutMs, interval: 1_000 };
+
+    await expect(install(7)).rejects.toThrow(/pre-install/);
+    await expect.poll(() => jobsOfSidecar("billing"), poll).toContain("1 failed (1 deleted)");
+    const before = await billingAlerts();
+    expect(before.join()).toMatch(/StalewatchJobFailed.*exited with code 7/);
+    const [old] = await installed.pods();
+    const upgrade = ["--reuse-values", "--set=podAnnotations.upgraded=yes", "--wait", kubeconfig];
+    await helm("upgrade", "stalewatch", CHART, "-n", "stalewatch", ...upgrade);
+    expect((await installed.pods()).map(({ metadata }) => metadata.uid)).not.toContain(old?.metadata.uid);
+    await expect.poll(billingAlerts, poll).toEqual(before);
+    await install(0);
+    await expect.poll(billingAlerts, poll).toEqual([]);
+  });
+
   test("names the Deployment of a controller in CrashLoopBackOff, and never itself", async () => {
     await expect.poll(rowOfBackups, { timeout: NO_ANSWER_MS + PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
       name: "backup-controller",
@@ -177,7 +206,7 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   test("has run without a restart and with all permissions that it needs", async () => {
     const [pod] = await installed.pods();
     expect(pod?.["status"].containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
-    expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
+    expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"|Cannot save state/i);
   });
 });
 

@@ -37,9 +37,17 @@ export function startExporter(
     ...more,
   });
   const meter = new PrometheusMeter({ processMetrics: false, ...options.env });
-  publishLocation(meter, { namespace: "ops", name: "watcher-5d8f7c9b46-x7k2p" }, "http://127.0.0.1:8083");
+  const location = publishLocation(
+    meter,
+    { namespace: "ops", name: "watcher-5d8f7c9b46-x7k2p" },
+    "http://127.0.0.1:8083",
+  );
   const stopping = new AbortController();
-  const monitor = new ClusterMonitor(options, resolveEnv({ ...options.env, meter }), "jobs");
+  const monitor = new ClusterMonitor(
+    { ...options, location: () => location },
+    resolveEnv({ ...options.env, meter }),
+    "jobs",
+  );
   const running = monitor.run(stopping);
   return {
     scrape: async () => (await meter.scrape()).body.toString(),
