@@ -74,6 +74,11 @@ export class Audit {
   #backoffMs = 0;
   /** The monotonic time from which a different object count may start an audit early. */
   #earlyAuditAllowedAt = 0;
+  /**
+   * Makes the next audit start with etcd's version. After a restore, a new write gets a version that the cache has
+   * already passed, which would otherwise look like a lost event.
+   */
+  #mayBeRestored = false;
   /** The monotonic time of the last comparison, or of the start. */
   #comparedAt = 0;
   /** The wall time at which the last comparison that found the cache correct started. */
@@ -202,7 +207,10 @@ export class Audit {
     // Schedule the next audit now, in case this one is skipped or inconclusive. A result replaces the timer.
     this.#wait(this.#isRunning ? "second_look" : "interval");
     if (!this.#canRun) return;
-    const compareAll = (): Promise<void> => this.#compare(() => this.#reads.readAll(this.#isQuiet), true);
+    const compareAll = async (): Promise<void> => {
+      await this.#compare(() => this.#reads.readAll(this.#isQuiet || this.#mayBeRestored), true);
+      this.#mayBeRestored = false;
+    };
     await this.#run(this.#state === "suspect" ? () => this.#lookAgain() : compareAll, (thrown) => {
       const doubledMs = Math.min(2 * (this.#backoffMs || SECOND_LOOK_MS), this.#everyMs);
       this.#backoffMs = Math.max(doubledMs, requestedDelay(thrown) / this.#jitter);
@@ -242,7 +250,7 @@ export class Audit {
     if (standsStill && this.#isQuiet && found.differences.some((one) => this.#showsLag(one)))
       this.#behindSince ??= this.#now;
     if (this.#everyMs > 0 && findsLostEvents) this.#findLostEvents(found, startedAt);
-    if (found.hasOtherCount && standsStill) this.auditEarly();
+    if (found.hasOtherCount && standsStill) this.#auditEarly();
   }
 
   /** Whether a difference means that the cache is merely behind, and not that it has lost an event. */
@@ -298,12 +306,18 @@ export class Audit {
     if (!isListBehind && this.#behindSince === undefined && !this.#isUnordered) this.#verifiedAt = startedAt;
   }
 
+  /** Call this when the cache has passed one of our writes without its event. */
+  notePassedWrite(): void {
+    this.#mayBeRestored = true;
+    this.#auditEarly();
+  }
+
   /**
    * Starts an audit now, because the API server counts a different number of objects than the cache holds, or the cache
    * has passed one of our writes without its event. Neither is proof, so early audits are limited to the same average
    * cost as regular ones.
    */
-  auditEarly(): void {
+  #auditEarly(): void {
     if (this.#state !== "clean" || this.#now < this.#earlyAuditAllowedAt) return;
     const { size } = takeSnapshot(this.#cache).objects;
     this.#earlyAuditAllowedAt = this.#now + (this.#everyMs * size) / OBJECTS_PER_INTERVAL;

@@ -153,7 +153,7 @@ export class WatchRenewals<T extends KubeObject> {
   }
 
   auditSoon(): void {
-    this.#audit.auditEarly();
+    this.#audit.notePassedWrite();
   }
 
   /** A type that isn't served, or can't be watched, needs no trial and no audit. */

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { defineIndex } from "../../../src/library/cache/index.ts";
 import { MAX_PENDING_BYTES, MAX_PENDING_WRITES } from "../../../src/library/cache/pending-writes.ts";
 import { defineResource, type KubeObject, metadataOf, resources } from "../../../src/library/kube/index.ts";
+import { backendOf } from "../../../src/testing/embedded-cluster.ts";
 import { type Run, runs } from "../controller/objects.ts";
 import { startWriting } from "./writing-scene.ts";
 
@@ -218,6 +219,21 @@ describe("a pending write", () => {
       expect(scene.reads.get(A)).toBeDefined();
     }
     expect([scene.cache.lists, scene.cache.pendingWrites.isEmpty]).toEqual([2, true]);
+  });
+
+  it("isn't taken for a lost event if etcd was restored behind the cache's back", async () => {
+    await using scene = await startWriting(runs);
+    const snapshot = scene.cluster.currentVersion();
+    for (const name of "bcdef") scene.cluster.objects.create(runs, draft(name));
+    await scene.advance(1);
+    // Unlike `faults.rollback`, this leaves the watch open, as an API server does that survives the restore.
+    const { store } = backendOf(scene.cluster);
+    scene.faults.halfOpen(runs);
+    store.rollback(store.scale.revision(snapshot) ?? 0);
+    await scene.write.create(runs, draft("a"));
+    await scene.advance(65);
+    expect(scene.names()).toEqual(["a"]);
+    expect(scene.warnings).not.toContain("Cache has lost an event");
   });
 
   it.each([

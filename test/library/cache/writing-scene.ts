@@ -1,5 +1,5 @@
 // A process that caches one type, and reads and writes it outside a reconcile.
-import { type ExchangeRequest, seededRandom, sleep, type Transport } from "../../../src/library/base/index.ts";
+import { type ExchangeRequest, noopLog, seededRandom, sleep, type Transport } from "../../../src/library/base/index.ts";
 import type { Informer } from "../../../src/library/cache/index.ts";
 import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/library/controller/index.ts";
 import { KubeClient, type KubeObject, type Resource, resources, type Scope } from "../../../src/library/kube/index.ts";
@@ -17,7 +17,9 @@ export async function startWriting<T extends KubeObject>(resource: Resource<T>, 
   cluster.objects.create(resources.namespaces, { metadata: { name: "shop" } });
   const { clock } = cluster;
   const meter = new RecordingMeter();
-  const env = { clock, meter, random: seededRandom(1) };
+  const warnings: string[] = [];
+  const log = { ...noopLog, warn: (message: string) => void warnings.push(message) };
+  const env = { clock, meter, log, random: seededRandom(1) };
   /** The API server executes a request at once, and its response then takes this long. */
   const network = { responseMs: (_request: ExchangeRequest): number => 0 };
   const direct = cluster.transport();
@@ -42,6 +44,7 @@ export async function startWriting<T extends KubeObject>(resource: Resource<T>, 
     faults: cluster.faults,
     network,
     meter,
+    warnings,
     advance,
     reads,
     write: group.access.write,
