@@ -20,6 +20,8 @@ export interface TrialCluster extends AsyncDisposable {
 export interface RunAccess {
   readonly transport: Transport;
   readonly namespace: string;
+  /** Aborts when the run is over, and its requests fail. That happens just before the program is stopped. */
+  readonly ended?: AbortSignal;
   /** Gets each request that cannot be passed to the transport, such as an `exec`. */
   readonly onRefusal?: (request: Pick<ExchangeRequest, "method" | "path">, message: string) => void;
   /** Called when the program has exited, and is started again. Without it, that does not happen. */

@@ -62,9 +62,12 @@ export class Baseline {
   readonly #examples: ReadonlyMap<string, Fact>;
   readonly #stableNames: ReadonlySet<string>;
   readonly #hasQuotedDuplicate: boolean;
+  /** In this many steps, a delay may keep the program from ever seeing the first generation of a sample. */
+  readonly #skippingSteps: number;
 
-  constructor(outcomes: readonly RunFacts[], retriedTypes: ReadonlySet<string> = new Set()) {
+  constructor(outcomes: readonly RunFacts[], retriedTypes: ReadonlySet<string> = new Set(), skippingSteps = 0) {
     this.retriedTypes = retriedTypes;
+    this.#skippingSteps = skippingSteps;
     // A name is stable if the first two runs both have it. Later runs don't count, because they could otherwise change
     // the key of a deviation that we're already trying to repeat.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
@@ -152,7 +155,7 @@ export class Baseline {
     }
     // A program that skips an intermediate state creates and deletes fewer objects, which is harmless. If that leaves
     // something undone, it shows up as a state.
-    if (example.step === undefined) return undefined;
+    if (example.step === undefined || this.#mayBeOfSkippedGeneration(example, all)) return undefined;
     return {
       ...usual,
       key: `less ${key}`,
@@ -160,6 +163,12 @@ export class Baseline {
       reported,
       fact: { ...(without(others, own, objectOf)[0] as Fact), write: undefined },
     };
+  }
+
+  /** A program that keeps one child per generation has one fewer if it only sees the second. It must still have one. */
+  #mayBeOfSkippedGeneration(missing: Fact, all: readonly Fact[]): boolean {
+    if (missing.kind !== "remains" || !missing.step || missing.step.position >= this.#skippingSteps) return false;
+    return all.some((fact) => fact.kind === "remains" && isSameTypeAndStep(fact, missing));
   }
 
   #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {

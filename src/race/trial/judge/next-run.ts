@@ -30,7 +30,8 @@ import { selectTypes, type TypeSelection } from "./type-selection.ts";
 import { retriedTypesIn } from "./lasting-errors.ts";
 
 /** The choices of the user that decide which runs a trial has. */
-export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario">;
+export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario"> &
+  Partial<Pick<TrialSetup, "samples">>;
 
 /** What the runs of one scene show. */
 export interface SceneStatus {
@@ -194,7 +195,7 @@ function assessCompetitions(
   return [{ ...raising, error }, assessBaseline({ name: "competition", child }, runs, rules)];
 }
 
-function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): SceneStatus {
+function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource, samples }: TrialRules): SceneStatus {
   const runs = all.filter(({ plan }) => isSameScene(plan.scene, scene));
   const undelayed = runs.filter((run) => run.plan.purpose !== "delayed" && !run.problem && !hasResumed(run));
   const types = selectTypes(undelayed.slice(0, 2), resource);
@@ -205,7 +206,9 @@ function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: T
     mayStartAgain: failedStartsInRow(runs) < (all.every(isFailedStart) ? STARTS.first : STARTS.later),
     isComplete: !needsBaselineRun(undelayed),
   });
-  const baseline = new Baseline(undelayed, retriedTypesIn(firstBaselineRuns(all)));
+  // Only this scene increments the generation before the program has acted on the first.
+  const skippingSteps = scene.name === "second-life" && scene.raisesGeneration ? samples?.length : 0;
+  const baseline = new Baseline(undelayed, retriedTypesIn(firstBaselineRuns(all)), skippingSteps);
   return { scene, undelayed, baseline, types, evaluations: [], leftOut: [], error };
 }
 

@@ -156,6 +156,7 @@ class TrialRun implements Disposable {
     const access: RunAccess = {
       transport: recorder.transportFor("program"),
       namespace: this.#cluster.namespace,
+      ended: this.#stop.signal,
       onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
       onRestart: () => recorder.watched.clear(),
     };
