@@ -85,7 +85,7 @@ const layerRules: OxlintOverride[] = [
   ...TRIAL_PARTS.map(trialPartRule),
   doctorRule,
   // The embedded API server stands beside the stack.
-  layerRule("testing", ["race/trial", "library/kube", "library/base"]),
+  layerRule("testing", ["race/trial", "library/manager", "library/kube", "library/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },
 ];
 

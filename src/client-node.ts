@@ -1,17 +1,20 @@
-// stalewatch/client-node: for controllers that keep their informers and API clients of @kubernetes/client-node. Start with InformerController.
+// stalewatch/client-node: for programs that use @kubernetes/client-node. Start with makeInformer, or with InformerController.
 export {
   type BuiltSource,
   type ClientNodeInformer,
   InformerController,
   type InformerControllerOptions,
+  type InformerObject,
   type InformerReconcileContext,
   type InformerSource,
   informerSource,
-  type InformerSourceV0,
   type ListedObject,
-  type SourceByKind,
+  type ListFunction,
+  makeInformer,
+  type MakeInformerOptions,
   type OtherWrite,
   recordWrite,
   recordWrites,
 } from "./library/client-node/index.ts";
+export type { AuthenticatingKubeConfig } from "./library/kube/index.ts";
 export type { ApplicationRegistry } from "./library/telemetry/index.ts";

@@ -26,9 +26,9 @@ func remedyOf(reason string) string {
 	case "silent":
 		return "Restart it, unless the API server's own cache is stuck. If other watches of the type are silent too, restart the API server instead. If the problem returns, look for a proxy that holds back responses."
 	case "rewound":
-		return "Restart the process. A Manager, informerSource and the Go package recover without a restart."
+		return "Restart the process. The TypeScript library and the Go package recover without a restart."
 	case "stopped":
-		return "Save its log, and restart the process. In Go, first take a goroutine dump, and look for a blocked Transform or index function. With a client-node informer, call `start()` again after each `error` event."
+		return "Save its log, and restart the process. First take a goroutine dump, and look for a blocked Transform or index function."
 	case "late":
 		return "Check its CPU, its network and the API server. If the process is at its CPU limit, raise the limit or cache fewer objects. If all of its caches lag, look for a proxy that buffers responses."
 	case "listing":

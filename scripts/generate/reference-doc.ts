@@ -9,7 +9,8 @@ const FIRST = ["Controller", "Manager"];
 
 const CONTENTS: Readonly<Record<EntryPoint, string>> = {
   stalewatch: "`Controller`, `Manager`, their options, the API client and the built-in resource types",
-  "stalewatch/client-node": "`InformerController` and `recordWrites`, for a program that uses client-node",
+  "stalewatch/client-node":
+    "`makeInformer`, `InformerController` and `recordWrites`, for a program that uses client-node",
   "stalewatch/patterns": "schedules, retries, intervals and `LagGuard`, for a controller that runs Jobs",
   "stalewatch/testing": "`EmbeddedCluster`, its faults, simulated Jobs and `findRaces`",
 };

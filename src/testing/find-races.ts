@@ -1,5 +1,6 @@
-import { type Env, type Json, messageOf, seededRandom, VirtualClock } from "../library/base/index.ts";
+import { type Env, type Json, type Log, messageOf, seededRandom, VirtualClock } from "../library/base/index.ts";
 import type { Cluster } from "../library/kube/index.ts";
+import { testLog } from "../library/manager/index.ts";
 import {
   type RunAccess,
   DEFAULT_DELAY_MS,
@@ -15,7 +16,8 @@ import { openEmbedded } from "./trial-cluster.ts";
 /** What a program or a scenario needs for one run. A `Manager` takes `cluster` and `env` as its options. */
 export interface RaceRun {
   readonly cluster: Cluster;
-  readonly env: Pick<Env, "clock" | "random">;
+  /** Its `log` prints warnings and errors to the console, until the run is over. */
+  readonly env: Pick<Env, "clock" | "random" | "log">;
   /** Aborts at the end of the run. */
   readonly signal: AbortSignal;
 }
@@ -81,11 +83,17 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
 
 function start(
   work: (run: RaceRun) => Promise<unknown>,
-  { transport, namespace }: RunAccess,
-  env: RaceRun["env"],
+  { transport, namespace, ended }: RunAccess,
+  shared: Pick<Env, "clock" | "random">,
 ): StartedProgram {
   const stop = new AbortController();
   const cluster = embeddedConnection(transport, namespace);
+  // The end of a run cuts the program's requests off, which is nothing to report.
+  const untilEnded =
+    (level: keyof Log): Log["warn"] =>
+    (message, fields) =>
+      ended?.aborted ? undefined : testLog[level](message, fields);
+  const env = { ...shared, log: { ...testLog, warn: untilEnded("warn"), error: untilEnded("error") } };
   let end: StartedProgram["end"];
   const running = Promise.resolve()
     .then(() => work({ cluster, env, signal: stop.signal }))

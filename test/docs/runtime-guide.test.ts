@@ -40,7 +40,7 @@ async function runTests(files: ReadonlyMap<string, string>): Promise<{ code: num
 function withoutConsistency(files: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const text = files.get("start.ts") ?? "";
   const gate = "StaleControllerConsistencyBackup=false";
-  const changed = text.replace("{ clock } });", `{ clock }, featureGates: "${gate}" });`);
+  const changed = text.replace("jobs });", `jobs, featureGates: "${gate}" });`);
   expect(changed).not.toBe(text);
   return new Map([...files, ["start.ts", changed]]);
 }
@@ -82,7 +82,18 @@ test("the controllers of the how-tos run", async () => {
     import { site, sites } from "./conditions.ts";
     import { tls } from "./optional.ts";
     import { backups } from "./backup.ts";
+    import { cleanup, removed } from "./finalizer.ts";
+    import { poller } from "./intervals.ts";
     test("starts", (t) => start(t, audit));
+    test("requeues", (t) => start(t, poller));
+    test("cleans up before an object goes", async (t) => {
+      const cluster = await start(t, cleanup);
+      cluster.objects.create(backups, { metadata: { name: "a" }, spec: { image: "busybox" } });
+      await cluster.settle({ advance: 1_000 });
+      cluster.objects.delete(backups, "default/a");
+      await cluster.settle({ advance: 1_000 });
+      assert.deepEqual([removed, cluster.objects.list(backups)], [["a"], []]);
+    });
     test("sets a condition", async (t) => {
       const cluster = await start(t, site);
       cluster.register({ ...sites, subresources: ["status"] });
@@ -97,7 +108,7 @@ test("the controllers of the how-tos run", async () => {
       assert.deepEqual(cluster.objects.list(resources.events).map(({ message }) => message), ["0 certificates"]);
     });`;
   const { output } = await runTests(files.set("triggers.test.ts", check));
-  expect(output).toMatch(/^# pass 3$/m);
+  expect(output).toMatch(/^# pass 5$/m);
 });
 
 test("the program runs on a cluster and stops on SIGTERM", async () => {

@@ -61,7 +61,7 @@ describe("the npm package", () => {
       import { InformerController, type InformerSource, type ApplicationRegistry } from "stalewatch/client-node";
       declare const jobs: InformerSource, registry: ApplicationRegistry;
       new Controller("x", { for: resources.jobs, reconcile() {} });
-      new InformerController("y", { for: { ...jobs, resource: resources.jobs }, reconcile() {}, registry });`;
+      new InformerController("y", { for: jobs, reconcile() {}, registry });`;
     await installed.write(file, program);
     const types = ["--typeRoots", join(root, "node_modules/@types"), "--types", "node"];
     const options = ["--noEmit", "--strict", "--module", "nodenext", "--lib", "es2024,esnext.disposable", ...types];

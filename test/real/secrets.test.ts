@@ -1,6 +1,6 @@
 import * as k8s from "@kubernetes/client-node";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { InformerController, recordWrite, recordWrites } from "../../src/client-node.ts";
+import { InformerController, makeInformer, recordWrite, recordWrites } from "../../src/client-node.ts";
 import { Controller, defineResource, Manager, type ReconcileContext, resources } from "../../src/index.ts";
 import { createLog } from "../../src/library/telemetry/index.ts";
 import { startEndpoint } from "../library/telemetry/otlp-endpoint.ts";
@@ -156,9 +156,9 @@ describeReal("a rejected write of a Secret", clusterTools, () => {
     kubeConfig.loadFromFile(cluster.kubeconfig());
     const core = (use === "recordWrites" ? recordWrites(kubeConfig) : kubeConfig).makeApiClient(k8s.CoreV1Api);
     const list = () => core.listNamespacedConfigMap({ namespace });
-    const informer = k8s.makeInformer(kubeConfig, `/api/v1/namespaces/${namespace}/configmaps`, list);
+    const informer = makeInformer(kubeConfig, `/api/v1/namespaces/${namespace}/configmaps`, list);
     const controller = new InformerController("shop", {
-      for: { resource: resources.configMaps, informer, list },
+      for: informer,
       rateLimiter,
       env: { log: createLog({ level: "debug", format: "json", write: (line) => lines.push(line) }) },
       async reconcile({ object, log }) {
@@ -171,13 +171,11 @@ describeReal("a rejected write of a Secret", clusterTools, () => {
         });
       },
     });
-    await informer.start();
     const stop = new AbortController();
     const running = controller.run({ signal: stop.signal });
     await expectExplained(lines);
     stop.abort();
     await running;
-    await informer.stop();
     expectNoSecret(receiver, lines);
   });
 });

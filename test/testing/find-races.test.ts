@@ -1,6 +1,6 @@
 import { Controller, KubeClient, Manager, type ReconcileContext, resources } from "stalewatch";
 import { findRaces, type FindRacesOptions, type RaceResult } from "stalewatch/testing";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { noopLog, sleep } from "../../src/library/base/index.ts";
 import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, type Reconcile, TASK, TASKS, tasks } from "../race/controllers.ts";
 
@@ -25,6 +25,22 @@ function createJob({ write }: Pick<ReconcileContext, "write">, name: string): Pr
 const fixedName: Reconcile = async (context) => {
   if (context.cached(resources.jobs).ownedBy(context.object).length === 0) await createJob(context, "a");
 };
+
+/** With late Tasks, it waits for its own first write, and so never sees the first generation. */
+const jobPerGeneration: Reconcile = async (context) => {
+  const { object, cached, write } = context;
+  const name = `${object.metadata.name}-${object.metadata.generation}`;
+  if (!object.status?.phase) await write.patchStatus(object, { phase: "Pending" });
+  else if (!cached(resources.jobs).get(`default/${name}`)) await createJob(context, name);
+};
+
+it("neither accuses a controller that runs one Job per generation, nor logs the end of its runs", async () => {
+  using warn = vi.spyOn(console, "warn");
+  const program: FindRacesOptions["program"] = ({ signal, ...run }) =>
+    managerOf(jobPerGeneration, true, run).run({ signal });
+  expect(differencesOf(await trial(jobPerGeneration, true, { program, try: ["late"] }))).toEqual([]);
+  expect(warn).not.toHaveBeenCalled();
+});
 
 const marksFailure =
   (recovers: boolean): Reconcile =>

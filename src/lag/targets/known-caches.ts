@@ -1,4 +1,3 @@
-import { CLIENT_NODE_PREFIX } from "../../library/cache/index.ts";
 import type { Resource, Scope } from "../../library/kube/index.ts";
 
 const UNFINISHED_PODS: Scope = { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
@@ -7,9 +6,4 @@ const UNFINISHED_PODS: Scope = { fieldSelector: "status.phase!=Succeeded,status.
 export function knownScope(name: string, { group, resource }: Pick<Resource, "group" | "resource">): Scope | undefined {
   if (name === "kube-scheduler" && group === "" && resource === "pods") return UNFINISHED_PODS;
   return name === "kube-scheduler" || name === "kube-controller-manager" ? {} : undefined;
-}
-
-/** Whether the informers of this name request bookmarks. Those of client-node relist instead, which would look like a bookmark. */
-export function requestsBookmarks(name: string): boolean {
-  return !name.startsWith(CLIENT_NODE_PREFIX);
 }

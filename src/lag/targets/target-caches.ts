@@ -16,7 +16,7 @@ import {
   withWrites,
 } from "../index.ts";
 import { ExportedScopes } from "./exported-scopes.ts";
-import { knownScope, requestsBookmarks } from "./known-caches.ts";
+import { knownScope } from "./known-caches.ts";
 import { longestReadWaitMs, type ReadWaits } from "./read-waits.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { findExportedType, type FoundType } from "./resource-types.ts";
@@ -199,7 +199,7 @@ export class TargetCaches {
     const lag = new CacheLag({
       head,
       scope: scope ?? (known ? "all" : "unknown"),
-      ...(requestsBookmarks(name) && { bookmarks: this.#bookmarks }),
+      bookmarks: this.#bookmarks,
       isTruncated: true,
       holdsLagging: true,
       lagBudgetMs,

@@ -12,7 +12,8 @@ export type Delta<T extends KubeObject> =
   | WatchEvent<T>
   /** A complete list. `rewind`: it is older than the store, so that an equal resourceVersion does not mean an equal object. */
   | { readonly type: "REPLACED"; readonly draft: Store<T>; readonly version: string; readonly rewind: boolean }
-  | { readonly type: "SYNC"; readonly ref: ObjectRef }
+  /** A resync of one object, for all handlers unless it names one. */
+  | { readonly type: "SYNC"; readonly ref: ObjectRef; readonly only?: Registration<T> | undefined }
   /** A new event handler, which first receives the cached objects. */
   | { readonly type: "HANDLER"; readonly registration: Registration<T> };
 
@@ -141,7 +142,7 @@ export class DeltaQueue<T extends KubeObject> {
         this.held?.releaseAll();
         return this.#addHandler(delta.registration);
       case "SYNC":
-        this.#resync(delta.ref);
+        this.#resync(delta.ref, delta.only);
         return undefined;
       default:
         if (this.held) this.held.take(delta);
@@ -180,9 +181,9 @@ export class DeltaQueue<T extends KubeObject> {
     handlers.deliver({ type: "delete", object: finalState ?? old, tombstone: !finalState, cause: "watch" });
   }
 
-  #resync(ref: ObjectRef): void {
+  #resync(ref: ObjectRef, only: Registration<T> | undefined): void {
     const object = this.#options.store.get(ref);
-    if (object) this.#options.handlers.deliver({ type: "update", object, old: object, cause: "resync" });
+    if (object) (only ?? this.#options.handlers).deliver({ type: "update", object, old: object, cause: "resync" });
   }
 
   /** Swaps a list into the store, and then delivers its differences from the old contents, one object per step. */

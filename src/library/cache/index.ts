@@ -17,7 +17,7 @@ export type {
 export { AUDIT_EVERY_MS } from "./audit-reads.ts";
 export type { HoldPolicy } from "./held-events.ts";
 export { defineIndex, type Index } from "./indexes.ts";
-export { InformerSet, type InformerSetOptions } from "./informer-set.ts";
+export { InformerSet, type InformerSetOptions, uniqueCacheName } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";
 export {
   CLIENT_NODE_PREFIX,
@@ -32,12 +32,10 @@ export {
   reasonOf,
 } from "./metrics.ts";
 export type { SentWrite } from "./pending-writes.ts";
-export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
 export type { Draft, Sink } from "./sink.ts";
 export { ADVICE, remedyOf, STALE_REASONS, type StaleReason } from "./stale-reasons.ts";
 export { StuckVersion } from "./stuck-version.ts";
 export { DEAD_WATCHES, type WatchEvidence, type WatchSource } from "./watch-evidence.ts";
-export { mayHideConversion, WatchFailures } from "./watch-failures.ts";
 export { type WatchFailure, WatchLog } from "./watch-log.ts";

@@ -56,7 +56,7 @@ export class InformerSet implements AsyncDisposable {
       ...(transform && { transform }),
       resource,
       scope,
-      name: name ?? this.#nameFor(resource, scope),
+      name: name ?? uniqueCacheName(shared.name ?? "stalewatch", resource, scope, this),
     });
     this.#informers.set(key, informer as unknown as Informer);
     if (this.#signal) this.#start(informer as unknown as Informer, this.#signal);
@@ -88,18 +88,6 @@ export class InformerSet implements AsyncDisposable {
     await Promise.all(this.#runs);
   }
 
-  #nameFor(resource: Pick<Resource, "group" | "version" | "resource">, scope: Scope): string {
-    const { name = "stalewatch" } = this.#options;
-    const type = resourceName(resource);
-    const others = [...this.#informers.values()].filter((other) => resourceName(other.resource) === type);
-    if (others.length === 0) return name;
-    const scoped = name + scopeText(scope);
-    const taken = new Set(others.map((other) => other.name));
-    let unique = scoped;
-    for (let number = 2; taken.has(unique); number += 1) unique = `${scoped}-${number}`;
-    return unique;
-  }
-
   #start(informer: Informer, signal: AbortSignal): void {
     const start = this.#options.startWhen?.(informer.resource, signal);
     this.#runs.push(start ? this.#runAfter(start, informer, signal) : informer.run({ signal }));
@@ -115,6 +103,23 @@ export class InformerSet implements AsyncDisposable {
     }
     await informer.run({ signal });
   }
+}
+
+/** Returns `name` for the first cache of a type. Further ones add their scope to it, and a number if necessary. */
+export function uniqueCacheName(
+  name: string,
+  resource: Pick<Resource, "group" | "version" | "resource">,
+  scope: Scope,
+  caches: Iterable<Informer>,
+): string {
+  const type = resourceName(resource);
+  const others = [...caches].filter((other) => resourceName(other.resource) === type);
+  if (others.length === 0) return name;
+  const scoped = name + scopeText(scope);
+  const taken = new Set(others.map((other) => other.name));
+  let unique = scoped;
+  for (let number = 2; taken.has(unique); number += 1) unique = `${scoped}-${number}`;
+  return unique;
 }
 
 function scopeText({ namespace, labelSelector, fieldSelector }: Scope): string {

@@ -277,9 +277,8 @@ export function publishGauges(
   };
 }
 
-/** Exports the scope of one cache, if it is known. Returns a function that removes the series. */
-export function publishScope(meter: Meter, cacheName: LabelValues<CacheLabel>, scope: Scope | undefined): () => void {
-  if (!scope) return () => {};
+/** Exports the scope of one cache. Returns a function that removes the series. */
+export function publishScope(meter: Meter, cacheName: LabelValues<CacheLabel>, scope: Scope): () => void {
   const family = meter.gauge(cacheScopeInfo);
   const labels = {
     ...cacheName,

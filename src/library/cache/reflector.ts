@@ -104,7 +104,7 @@ export class Reflector<T extends KubeObject> {
     const counters = cacheCounters(env.meter, resource);
     const validator = new ObjectValidator({ resource, transform, counters, log: env.log });
     this.#options = { ...options, counters, validator };
-    this.#supportsWatchList = usesWatchList;
+    this.#supportsWatchList = usesWatchList && !options.list;
     this.#screen = new EventScreen(validator);
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);

@@ -6,7 +6,6 @@ import { type DeepReadonly, isUndecodable, type KubeObject, type WatchEvent } fr
 import type { DeltaQueue } from "./delta-queue.ts";
 import { isSameData } from "./same-data.ts";
 import type { Store } from "./store.ts";
-import type { WatchSource } from "./watch-evidence.ts";
 
 /** Receives what a reflector reads. The reflector keeps no objects, and reads no more until each promise has resolved (backpressure). */
 export interface Sink<T extends KubeObject> {
@@ -28,26 +27,16 @@ export interface Draft<T extends KubeObject> {
   commit(version: string, rewind: boolean): Promise<void>;
 }
 
-/** Returns the sink that fills a cache. `relayed` is the informer that the cache follows, if any. */
-export function cacheSink<T extends KubeObject>(
-  store: Store<T>,
-  deltas: DeltaQueue<T>,
-  relayed?: WatchSource,
-): Sink<T> {
-  let rewinds = relayed?.rewinds?.();
-  // The informer that we follow keeps its objects in memory anyway, so share those instead of our older copies.
-  const toKeep = (listed: DeepReadonly<T>): DeepReadonly<T> => (relayed ? listed : cachedIfEqual(listed, store));
+export function cacheSink<T extends KubeObject>(store: Store<T>, deltas: DeltaQueue<T>): Sink<T> {
   return {
     draft() {
       const draft = store.draft();
       return {
         add(events) {
-          for (const event of events) apply(event, draft, toKeep);
+          for (const event of events) apply(event, draft, store);
         },
         commit(version, rewind) {
-          const before = rewinds;
-          rewinds = relayed?.rewinds?.();
-          deltas.push([{ type: "REPLACED", draft, version, rewind: rewind || rewinds !== before }]);
+          deltas.push([{ type: "REPLACED", draft, version, rewind }]);
           return deltas.drained();
         },
       };
@@ -59,17 +48,13 @@ export function cacheSink<T extends KubeObject>(
   };
 }
 
-function apply<T extends KubeObject>(
-  event: WatchEvent<T>,
-  draft: Store<T>,
-  toKeep: (listed: DeepReadonly<T>) => DeepReadonly<T>,
-): void {
+function apply<T extends KubeObject>(event: WatchEvent<T>, draft: Store<T>, store: Store<T>): void {
   if (event.type === "BOOKMARK" || !event.object) return;
   const { metadata } = event.object;
   const isDeleted = event.type === "DELETED" || (event.type === "UNDECODABLE" && event.change === "DELETED");
   if (isDeleted) draft.remove(metadata, metadata.resourceVersion);
   else if (event.type === "UNDECODABLE") draft.put(event.object as DeepReadonly<T>, event.why);
-  else draft.put(toKeep(event.object));
+  else draft.put(cachedIfEqual(event.object, store));
 }
 
 /** Reuses the cached object if it hasn't changed. Otherwise a relist would need enough memory for two caches. */

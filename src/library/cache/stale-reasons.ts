@@ -84,13 +84,12 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   rewound: {
     cause: "the cache predates an etcd restore",
     step: "Restart the process.",
-    details: "A Manager, informerSource and the Go package recover without a restart.",
+    details: "The TypeScript library and the Go package recover without a restart.",
   },
   stopped: {
     cause: "its informer has stopped",
     step: "Save its log, and restart the process.",
-    details:
-      "In Go, first take a goroutine dump, and look for a blocked Transform or index function. With a client-node informer, call `start()` again after each `error` event.",
+    details: "First take a goroutine dump, and look for a blocked Transform or index function.",
   },
   late: {
     cause: "changes reach it late",

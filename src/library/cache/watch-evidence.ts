@@ -28,15 +28,13 @@ export interface WatchEvidence {
   readonly confirmedAt: number;
 }
 
-/** What lists and watches the API server for a cache: its own reflector, or the informer that it follows. */
+/** The lists, watches and audits behind a cache. */
 export interface WatchSource {
   evidence(): WatchEvidence;
-  /** Like `Informer.relist`. Only a reflector has it: an informer of client-node cannot be made to list. */
-  readonly relist?: (reason: RelistRequest) => boolean;
+  /** Like `Informer.relist`, but does nothing during a list. */
+  relist(reason: RelistRequest): boolean;
   /** Starts an audit early, if its budget allows. */
-  readonly auditSoon?: () => void;
-  /** Returns how often its version has gone back. A cache that follows it gets no bookmarks, so its own version may not show that. */
-  readonly rewinds?: () => number;
+  auditSoon(): void;
   /** Returns true if its last list was only meant to overtake a late or silent watch. What such a list finds isn't lost, just not delivered yet. */
-  readonly hasOvertakenWatch?: () => boolean;
+  hasOvertakenWatch(): boolean;
 }

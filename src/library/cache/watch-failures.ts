@@ -36,7 +36,7 @@ function classifyFailure(thrown: unknown): StaleReason | undefined {
  * Whether a broken conversion webhook could be behind this reason. The API server doesn't name it in every error that
  * it causes.
  */
-export function mayHideConversion(reason: StaleReason | undefined): boolean {
+function mayHideConversion(reason: StaleReason | undefined): boolean {
   return reason === "throttled" || reason === "server_error";
 }
 
@@ -65,18 +65,16 @@ type Failures = Required<Pick<WatchEvidence, "failure" | "error" | "failingMs">>
  */
 export class WatchFailures {
   readonly #clock: Clock;
-  readonly #works: (openMs: number) => boolean;
   #failures: Failures | undefined;
   #firstAt = 0;
   #openedAt: number | undefined;
 
-  constructor(clock: Clock, works: (openMs: number) => boolean = (openMs) => openMs >= WORKS_AFTER_MS) {
+  constructor(clock: Clock) {
     this.#clock = clock;
-    this.#works = works;
   }
 
   get current(): Failures | undefined {
-    if (this.#openedAt !== undefined && this.#works(this.#clock.monotonic() - this.#openedAt)) this.clear();
+    if (this.#openedAt !== undefined && this.#clock.monotonic() - this.#openedAt >= WORKS_AFTER_MS) this.clear();
     return this.#failures;
   }
 
@@ -95,12 +93,6 @@ export class WatchFailures {
 
   clear(): void {
     this.#failures = undefined;
-  }
-
-  /** Names the cause of the failures, if the error of another request shows it. */
-  explain(thrown: unknown): void {
-    if (this.#failures && classifyFailure(thrown) === "conversion")
-      this.#failures = { ...this.#failures, failure: "conversion", error: messageOf(thrown) };
   }
 
   add(thrown: unknown): void {

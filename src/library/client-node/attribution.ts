@@ -8,9 +8,9 @@
 // The state is process-wide. A controller takes part from `open` to `close`, and a reconcile for as long as it runs.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Env, isRecord, recordsIn } from "../base/index.ts";
-import { type ForeignWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
-import { keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
-import type { InformerFeed } from "./informer-feed.ts";
+import type { Informer } from "../cache/index.ts";
+import { type ForeignWrite, overlayWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
+import { isGone, keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
 
 /** Returns the stored object, if the response has one. Rejects with an `ApiError` for a failure status. */
 type Send = () => Promise<KubeObject | undefined>;
@@ -46,20 +46,19 @@ export class Reconciles {
   readonly env: Env;
   readonly running: Set<Reconcile> = new Set();
   readonly #controller: string;
-  readonly #feeds: ReadonlyMap<string, InformerFeed>;
+  readonly #caches: readonly Informer[];
   #hasWarned = false;
 
-  /** `feeds` has the keys `group/resource`. */
-  constructor(controller: string, feeds: ReadonlyMap<string, InformerFeed>, env: Env) {
+  constructor(controller: string, caches: readonly Informer[], env: Env) {
     this.#controller = controller;
-    this.#feeds = feeds;
+    this.#caches = caches;
     this.env = env;
   }
 
   /** Takes part in the attribution of writes until `close`. */
   open(): void {
     controllers.add(this);
-    for (const { resource } of this.#feeds.values()) this.#count(resource, 0);
+    for (const { resource } of this.#caches) this.#count(resource, 0);
   }
 
   close(): void {
@@ -76,17 +75,12 @@ export class Reconciles {
     }
   }
 
-  feedOf({ group, resource }: Pick<Resource, "group" | "resource">): InformerFeed | undefined {
-    return this.#feeds.get(`${group}/${resource}`);
-  }
-
-  /** Checks the declared resources against the response to a write. */
-  written(resource: Resource, object: KubeObject): void {
-    for (const { declared } of this.#feeds.values()) declared.written(resource, object);
+  cacheOf({ group, resource }: Pick<Resource, "group" | "resource">): Informer | undefined {
+    return this.#caches.find((cache) => cache.resource.group === group && cache.resource.resource === resource);
   }
 
   unattributed({ verb, resource, ref }: ForeignWrite): void {
-    if (!this.feedOf(resource)) return;
+    if (!this.cacheOf(resource)) return;
     this.#count(resource, 1);
     if (this.#hasWarned) return;
     this.#hasWarned = true;
@@ -130,7 +124,7 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
   const others = running.filter(
     (one) =>
       one !== sender &&
-      one.of.feedOf(write.resource) !== undefined &&
+      one.of.cacheOf(write.resource) !== undefined &&
       (one === inContext || related.includes(one) || !related.some(({ of }) => of === one.of)),
   );
   const recorders = [
@@ -143,13 +137,25 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
 async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite, send: Send): Promise<void> {
   let response: Promise<KubeObject | undefined> | undefined;
   // The first reconcile sends it, so that the request is in its span.
-  const once: Send = () => (response ??= send());
-  const recordings = reconciles.map((one) =>
-    one.write.record(write, () => one.of.feedOf(write.resource)?.noteUncertainWrite(), once),
-  );
-  await Promise.allSettled(recordings);
-  const object = await once();
-  if (object) for (const controller of controllers) controller.written(write.resource, object);
+  const once: Send = () => (response ??= sendAndShow(write, send));
+  await Promise.allSettled(reconciles.map((one) => one.write.record(write, once)));
+  await once();
+}
+
+/** Sends a write, and lets the informers of all running controllers show its response. */
+async function sendAndShow({ verb, resource, ref }: ForeignWrite, send: Send): Promise<KubeObject | undefined> {
+  const caches = new Set(controllers.values().flatMap((controller) => [controller.cacheOf(resource) ?? []].flat()));
+  const cached = Array.from(caches, (cache) => ({ cache, resource: cache.resource, scope: cache.scope }));
+  let response: (KubeObject & { kind?: unknown }) | undefined;
+  await overlayWrite(cached, resource, ref, async (onRemoved) => {
+    response = await send();
+    // The response may also be a Scale, or only metadata.
+    if (!response || response.kind !== cached[0]?.resource.kind) return undefined;
+    if (verb !== "delete" || !isGone(response)) return response;
+    onRemoved(response.metadata);
+    return undefined;
+  });
+  return response;
 }
 
 /** Returns the UIDs in the `ownerReferences` of a request's body. */

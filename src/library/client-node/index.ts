@@ -1,14 +1,18 @@
-// Runs a reconcile function that reads the informers of @kubernetes/client-node and writes with its API clients.
-// Start with informer-controller.ts. No file here imports that package, so the application's own version of it does the work.
+// A self-healing replacement for the informer of @kubernetes/client-node, and a controller that reads such informers
+// and writes with client-node's API clients.
+//
+// Start with make-informer.ts or informer-controller.ts. No file here imports that package, so the application's own
+// version of it does the work.
 export type {
   BuiltSource,
   ClientNodeInformer,
+  InformerObject,
   InformerSource,
-  InformerSourceV0,
   ListedObject,
-  SourceByKind,
+  ListFunction,
+  MakeInformerOptions,
 } from "./api.ts";
-export { informerSource } from "./built-informer.ts";
+export { informerSource, makeInformer } from "./make-informer.ts";
 export {
   InformerController,
   type InformerControllerOptions,

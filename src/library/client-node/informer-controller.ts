@@ -1,12 +1,12 @@
 // Runs our `Controller` on top of an application's own client-node informers and API clients.
 //
 // Suppose that a reconcile creates a Job with `BatchV1Api`. recorded-writes.ts sees the response, and attribution.ts
-// assigns it to that reconcile. informer-feed.ts presents the Job informer as if it were an API server, so that our
-// cache follows it, and the next reconcile waits until that cache has the Job. This file only wires those parts
-// together.
-import { type Env, omitUndefined, requireKnownOptions, resolveEnv, type StalewatchError } from "../base/index.ts";
-import { CLIENT_NODE_PREFIX, type RelayingClient } from "../cache/index.ts";
+// assigns it to that reconcile and shows it in the Job informer. The next reconcile waits until that informer's watch
+// has delivered the Job. This file only wires those parts together.
+import { omitUndefined, requireKnownOptions, type StalewatchError } from "../base/index.ts";
+import type { Informer } from "../cache/index.ts";
 import {
+  auditEveryMsOf,
   badController,
   type BaseManagerOptions,
   Controller,
@@ -17,18 +17,17 @@ import {
   Requeue,
   type SourceOptions,
 } from "../controller/index.ts";
-import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
-import { ApplicationMeter, type ApplicationRegistry, createLog, publishProgram } from "../telemetry/index.ts";
+import { type KubeObject, type LiveReader, type ObjectRef, type Resource, type Writer } from "../kube/index.ts";
+import { publishProgram } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
-import type { InformerSource, InformerSourceV0, ListedObject, SourceByKind } from "./api.ts";
+import type { InformerSource, ListedObject, MakeInformerOptions } from "./api.ts";
 import { Reconciles } from "./attribution.ts";
-import { BuiltInformer } from "./built-informer.ts";
-import { withResource } from "./declared-resource.ts";
-import { InformerFeed } from "./informer-feed.ts";
-import { reserveMetrics } from "./metrics.ts";
+import { originalOf } from "./cached-form.ts";
+import { HealingInformer } from "./healing-informer.ts";
+import { CONTROLLER_METRICS } from "./metrics.ts";
+import { type ApplicationEnv, envOf, isRegistry } from "./settings.ts";
 import { shareTelemetry } from "./shared-telemetry.ts";
 import { UnrecordedWrites } from "./unrecorded-writes.ts";
-import { withPlainList } from "./version-0.ts";
 
 /** Argument of a reconcile. Read your informers and write with your API clients. */
 export interface InformerReconcileContext<T, N extends string = string> extends Pick<
@@ -45,22 +44,17 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
       ControllerOptions<KubeObject, N>,
       "intervals" | "concurrency" | "rateLimiter" | "reconcileTimeout" | "onDeleted"
     >,
-    Pick<BaseManagerOptions, "syncPeriod" | "auditEvery" | "shutdownTimeoutMs"> {
-  /** The objects to reconcile. */
-  for: InformerSource<T> | InformerSourceV0<T> | SourceByKind<InformerSource<T> | InformerSourceV0<T>>;
+    Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs">,
+    Omit<MakeInformerOptions, "program"> {
+  /** The objects to reconcile: the result of `makeInformer` or `informerSource`. */
+  for: InformerSource<T>;
   /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
-  owns?: readonly (InformerSource | InformerSourceV0 | SourceByKind<InformerSource | InformerSourceV0>)[];
+  owns?: readonly InformerSource[];
   /** Return `requeue.after(interval)` to run again later. Other results are ignored. If it throws, it is retried with growing delays. */
   reconcile: (context: InformerReconcileContext<T, N>) => unknown;
-  /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. Without it, only OTLP can export them. */
-  registry?: ApplicationRegistry;
   /** Name of the program in alerts and dashboards. Defaults to `OTEL_SERVICE_NAME`, or else to the name of the registry's first controller. */
   program?: string;
-  /** Your own logger or tracer, instead of the defaults. */
-  env?: Partial<Omit<Env, "meter">>;
 }
-
-type AnySource<T extends ListedObject = ListedObject> = InformerSource<T> | InformerSourceV0<T>;
 
 const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, never>, true>> = {
   for: true,
@@ -80,36 +74,30 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
 };
 
 /**
- * These caches retry against the informer, not the API server. That's free, so they can do it often and notice a
- * restart quickly.
- */
-const CACHE_BACKOFF = { maxMs: 2_000 };
-
-/**
- * A `Controller` for an application that has its own informers and API clients of client-node. It has the same work queue, metrics and
+ * A `Controller` for an application that has informers and client-node API clients. It has the same work queue, metrics and
  * traces. A reconcile starts only when the informers contain what earlier reconciles of the object wrote through `recordWrites`.
  */
 export class InformerController<T extends ListedObject, N extends string = never> {
   readonly #name: string;
   readonly #serviceName: string;
-  readonly #env: Env & { readonly meter: ApplicationMeter };
+  readonly #env: ApplicationEnv;
   readonly #hasOwnTracer: boolean;
-  readonly #built: readonly BuiltInformer<ListedObject>[];
-  /** By `group/resource`. */
-  readonly #feeds: Map<string, InformerFeed> = new Map();
+  readonly #informers: readonly HealingInformer<ListedObject>[];
+  /** Those of the informers, while the controller runs. */
+  readonly #caches: Informer[] = [];
   readonly #controller: Controller<KubeObject, N>;
   readonly #group: ControllerGroup;
   readonly #reconciles: Reconciles;
   #hasRun = false;
 
-  /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER`, `BAD_INTERVAL` or `UNSUPPORTED_VERSION`. */
+  /** Throws `BAD_CONTROLLER` or `BAD_INTERVAL`. */
   constructor(name: string, options: InformerControllerOptions<T, N>) {
     requireOptions(name, options);
     const {
       for: own,
       owns = [],
       reconcile: _,
-      registry,
+      registry: _registry,
       program,
       env,
       syncPeriod,
@@ -117,47 +105,41 @@ export class InformerController<T extends ListedObject, N extends string = never
       shutdownTimeoutMs,
       ...rest
     } = options;
-    const log = createLog({ level: "info", format: process.stderr.isTTY ? "text" : "json" });
-    const base = resolveEnv({ log, ...env });
+    auditEveryMsOf(auditEvery, "BAD_CONTROLLER");
     this.#name = name;
     this.#serviceName = program || name;
-    this.#env = { ...base, meter: ApplicationMeter.of(registry, base) };
+    this.#env = envOf(options, CONTROLLER_METRICS);
     this.#hasOwnTracer = env?.tracer !== undefined;
-    this.#reconciles = new Reconciles(name, this.#feeds, this.#env);
-    const informers = new Map<InformerFeed, unknown>();
+    this.#reconciles = new Reconciles(name, this.#caches, this.#env);
+    this.#informers = distinctInformers(name, [own, ...owns]);
     const sourceOf = (source: InformerSource): SourceOptions => {
-      const feed = this.#reconciles.feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base);
-      if ((informers.get(feed) ?? source.informer) !== source.informer) throw twoInformers(name, feed.resource);
-      informers.set(feed, source.informer);
-      this.#feeds.set(`${feed.resource.group}/${feed.resource.resource}`, feed);
-      return { resource: feed.resource, ...omitUndefined({ scope: source.scope }) };
+      const { resource, scope } = informerOf(name, source);
+      return { resource, scope };
     };
-    const unrecorded = new UnrecordedWrites(name, base.log);
+    const unrecorded = new UnrecordedWrites(name, this.#env.log);
     this.#controller = new Controller<KubeObject, N>(name, {
       ...rest,
       for: {
-        ...sourceOf(withPlainList(withResource<AnySource<T>>(own))),
+        ...sourceOf(own),
         predicate(object, old) {
           unrecorded.reconciledChanged(object, old);
           return true;
         },
       },
-      owns: owns.map((owned) => sourceOf(withPlainList(withResource<AnySource>(owned)))),
+      owns: owns.map(sourceOf),
       onOwnedChange: (change) => unrecorded.ownedChanged(change),
       reconcile: (context) => this.#reconcile(options, context),
     });
-    this.#built = [own, ...owns].map(({ informer }): unknown => informer).filter((one) => one instanceof BuiltInformer);
-    // An informer that hasn't been started yet delays the controller, but never stops it.
+    // An informer that can't list delays the controller, but never stops it.
     this.#group = new ControllerGroup({
       controllers: [this.#controller],
       independent: true,
       readWait: false,
-      cacheName: CLIENT_NODE_PREFIX + name,
-      cacheBackoff: CACHE_BACKOFF,
-      ...omitUndefined({ syncPeriod, auditEvery, shutdownTimeoutMs }),
+      sharedCacheOf: (resource) => this.#reconciles.cacheOf(resource) as Informer,
+      ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
     });
-    reserveMetrics(this.#env.meter);
     publishProgram(this.#env.meter, program, name);
+    for (const informer of this.#informers) informer.inherit(options);
   }
 
   /** Triggers a reconcile of one object, for example from an event handler of another informer. See `Controller.enqueue`. */
@@ -166,8 +148,8 @@ export class InformerController<T extends ListedObject, N extends string = never
   }
 
   /**
-   * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. Starts and
-   * stops only the informers of `informerSource`. A second call rejects with `BAD_CONTROLLER`.
+   * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. The informers
+   * run for at least as long. Rejects like their `start`, or with `BAD_CONTROLLER` if it's called twice.
    */
   async run({ signal = new AbortController().signal }: { signal?: AbortSignal } = {}): Promise<void> {
     if (this.#hasRun) throw badController(`cannot run controller ${this.#name} twice`, "create a new one");
@@ -177,16 +159,18 @@ export class InformerController<T extends ListedObject, N extends string = never
     const telemetry = await shareTelemetry(this.#serviceName, this.#hasOwnTracer ? { ...rest, tracer } : rest);
     const env = { ...rest, tracer: telemetry.tracer };
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
-    this.#reconciles.open();
+    const holds = this.#informers.map((informer) => informer.hold());
+    const failed = AbortSignal.any(holds.map((hold) => hold.failed));
     try {
-      await Promise.all(this.#built.map((informer) => informer.acquire(env, this.#group.auditEveryMs)));
-      // A reconcile gets neither `live` nor `write`, so only caches use this client.
-      await this.#group.run({ signal, env, client: this.#listerWatcher() as LiveReader & Writer });
+      this.#caches.push(...(await Promise.all(holds.map(({ cache }) => cache))));
+      this.#reconciles.open();
+      // A reconcile gets neither `live` nor `write`, and the caches have their own clients.
+      await this.#group.run({ signal: AbortSignal.any([signal, failed]), env, client: {} as LiveReader & Writer });
+      failed.throwIfAborted();
     } finally {
       this.#reconciles.close();
       unpublish();
-      for (const feed of this.#feeds.values()) feed.close();
-      await Promise.all(this.#built.map((informer) => informer.release()));
+      await Promise.all(holds.map((hold) => hold.release()));
       await telemetry.release();
     }
   }
@@ -197,24 +181,9 @@ export class InformerController<T extends ListedObject, N extends string = never
   ): Promise<Requeue | undefined> {
     const { object, key, triggers, requeue, signal, span, log, write } = context;
     const result = await this.#reconciles.run(write as RecordingWriter<KubeObject>, () =>
-      options.reconcile({ object: object as unknown as T, key, triggers, requeue, signal, span, log }),
+      options.reconcile({ object: originalOf(object) as T, key, triggers, requeue, signal, span, log }),
     );
     return result instanceof Requeue ? result : undefined;
-  }
-
-  #listerWatcher(): ListerWatcher {
-    const feedOf = (resource: Resource): InformerFeed => this.#reconciles.feedOf(resource) as InformerFeed;
-    return {
-      async *list(resource: Resource, { signal } = {}) {
-        const feed = feedOf(resource);
-        // A cache lists metadata only to read the version.
-        if (resource.metadataOnly) yield { items: [], resourceVersion: await feed.readVersion(signal), last: true };
-        else yield* feed.list(signal);
-      },
-      watch: (resource: Resource, options) => feedOf(resource).watch(options),
-      relayedScope: (resource: Resource) => feedOf(resource).provenScope,
-      relayedWatches: (resource: Resource) => feedOf(resource).watches,
-    } as RelayingClient;
   }
 }
 
@@ -226,11 +195,27 @@ function requireOptions<T extends ListedObject, N extends string>(
   requireKnownOptions(options, OPTIONS, { code: "BAD_CONTROLLER", owner: `controller ${name}` });
   if (typeof options.reconcile !== "function")
     throw badController(`controller ${name} has no reconcile function`, "pass reconcile: async ({ key }) => {}");
-  if (options.registry !== undefined && typeof options.registry?.registerMetric !== "function")
+  if (!isRegistry(options.registry))
     throw badController(
       `controller ${name} has an invalid registry`,
       "pass prom-client's register as registry, or omit it",
     );
+}
+
+function informerOf(name: string, source: InformerSource): HealingInformer<ListedObject> {
+  const informer: unknown = source && "informer" in source ? source.informer : source;
+  if (informer instanceof HealingInformer) return informer;
+  throw badController(
+    `controller ${name} has an informer that Stalewatch didn't create, and so can't repair`,
+    'import makeInformer from "stalewatch/client-node" instead of "@kubernetes/client-node", and pass its result in for or owns',
+  );
+}
+
+function distinctInformers(name: string, sources: readonly InformerSource[]): readonly HealingInformer<ListedObject>[] {
+  const informers = [...new Set(sources.map((source) => informerOf(name, source)))];
+  const byType = Map.groupBy(informers, ({ resource }) => `${resource.group}/${resource.resource}`);
+  for (const [, second] of byType.values()) if (second) throw twoInformers(name, second.resource);
+  return informers;
 }
 
 function twoInformers(name: string, { resource }: Resource): StalewatchError {

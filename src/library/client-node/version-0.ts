@@ -5,7 +5,6 @@
 // once the write has been recorded.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRecord } from "../base/index.ts";
-import type { InformerSource, InformerSourceV0, ListedObject } from "./api.ts";
 import type { HttpRequest } from "./write-request.ts";
 
 /** What an interceptor gets: the options of the package `request`. */
@@ -99,16 +98,4 @@ function requestOf({ method = "GET", uri, qs, body }: RequestOptions): HttpReque
     getUrl: () => (qs?.["dryRun"] ? `${uri}?dryRun=All` : uri),
     getBody: () => (typeof body === "string" ? body : JSON.stringify(body)),
   };
-}
-
-/** Returns a source whose `list` returns the list itself. */
-export function withPlainList<T extends ListedObject>(
-  source: InformerSource<T> | InformerSourceV0<T>,
-): InformerSource<T> {
-  if (typeof source?.list !== "function") return source as InformerSource<T>;
-  const list: InformerSource<T>["list"] = async () => {
-    const result = await source.list();
-    return "body" in result ? result.body : result;
-  };
-  return { ...source, list };
 }

@@ -31,7 +31,10 @@ export interface CachedResource {
 }
 
 /** Whether an object is in the cache's namespace. */
-export function covers({ resource, scope }: CachedResource, ref: { readonly namespace?: string | undefined }): boolean {
+export function covers(
+  { resource, scope }: Pick<CachedResource, "resource" | "scope">,
+  ref: { readonly namespace?: string | undefined },
+): boolean {
   return !resource.namespaced || !scope.namespace || scope.namespace === ref.namespace;
 }
 

@@ -6,7 +6,6 @@
 // only once, so it never returns to an earlier state.
 import { requireFieldManager } from "./field-manager.ts";
 import {
-  type BackoffOptions,
   type Env,
   formatDuration,
   omitUndefined,
@@ -77,8 +76,8 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
    * "stalewatch".
    */
   cacheName?: string;
-  /** Delays after failures of the caches. */
-  cacheBackoff?: Partial<BackoffOptions>;
+  /** @internal Returns a cache that the caller runs and supervises. The group then has none of its own. */
+  sharedCacheOf?: (resource: Resource) => Informer;
   /**
    * Starts each controller as soon as its own caches have synced, without a timeout. So a resource type that cannot be read blocks only
    * its own controllers. Cannot be combined with `leaderElection`.
@@ -150,8 +149,7 @@ const SHUTDOWN_TIMEOUT_MS = 30_000;
  * and deleted while this process listed its caches.
  */
 export class ControllerGroup {
-  /** @internal */
-  readonly auditEveryMs: number;
+  readonly #auditEveryMs: number;
   readonly #options: ControllerGroupOptions;
   readonly #syncPeriodMs: number;
   readonly #gates: ReadonlyMap<string, boolean>;
@@ -168,7 +166,7 @@ export class ControllerGroup {
 
   /** Throws `BAD_MANAGER`, `BAD_INTERVAL`, `BAD_FEATURE_GATE` or `BAD_DURATION` for invalid options. */
   constructor(options: ControllerGroupOptions) {
-    const { controllers, syncPeriod = SYNC_PERIOD, auditEvery = AUDIT_EVERY_MS, featureGates = "" } = options;
+    const { controllers, syncPeriod = SYNC_PERIOD, featureGates = "" } = options;
     this.#options = options;
     for (const controller of controllers) this.#addController(controller);
     if (options.independent && options.leaderElection) {
@@ -178,10 +176,7 @@ export class ControllerGroup {
     if (!(this.#syncPeriodMs >= 0)) {
       throw badManager(`invalid sync period ${syncPeriod}`, 'use "10m", or 0 to disable it');
     }
-    this.auditEveryMs = typeof auditEvery === "number" ? auditEvery : parseDuration(auditEvery);
-    if (!(this.auditEveryMs >= 0 && Number.isFinite(this.auditEveryMs))) {
-      throw badManager(`invalid auditEvery ${auditEvery}`, 'use "10m", or 0 to turn audits off');
-    }
+    this.#auditEveryMs = auditEveryMsOf(options.auditEvery, "BAD_MANAGER");
     requireFieldManager(options.fieldManager);
     const gates = new Set(controllers.map(({ resource }) => consistencyGate(resource.kind)));
     this.#gates = parseFeatureGates(featureGates, [...gates]);
@@ -260,7 +255,7 @@ export class ControllerGroup {
   async #run(options: ControllerGroupRun): Promise<void> {
     const { signal: stop, client, electionClient = client, namespace = "default" } = options;
     const env = resolveEnv(options.env);
-    const { leaderElection, cacheName, cacheBackoff, startWhen, transformOf, independent } = this.#options;
+    const { leaderElection, cacheName, sharedCacheOf, startWhen, transformOf, independent } = this.#options;
     const processWrites = new ProcessWrites(env);
     const overlaying = overlayingClient(client, (resource) => processWrites.cachesOf(resource));
     const lease = leaderElection && { namespace, ...leaderElection.lease };
@@ -269,7 +264,7 @@ export class ControllerGroup {
       client,
       resyncPeriodMs: this.#syncPeriodMs,
       env,
-      ...omitUndefined({ name: cacheName, backoff: cacheBackoff, startWhen, transformOf }),
+      ...omitUndefined({ name: cacheName, startWhen, transformOf }),
     });
     this.#informers = informers;
     const host: ControllerHost = {
@@ -281,9 +276,11 @@ export class ControllerGroup {
       writeSpans: new WriteSpans(),
       waitsBeforeReads: this.#options.readWait !== false,
       processWrites,
+      sharesCaches: sharedCacheOf !== undefined,
       cacheOf: (resource, scope) => {
+        if (sharedCacheOf) return sharedCacheOf(resource);
         const informer = informers.get(resource, scope);
-        if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env, this.auditEveryMs);
+        if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env, this.#auditEveryMs);
         this.#options.onCache?.(informer);
         return informer;
       },
@@ -389,6 +386,13 @@ export class ControllerGroup {
     await drainControllers({ controllers, runnables, ended, timeoutMs, lost, env });
     await ended;
   }
+}
+
+/** Parses the `auditEvery` option. Throws an error with this code, or `BAD_DURATION`. */
+export function auditEveryMsOf(auditEvery: string | number | undefined, code: string): number {
+  const ms = typeof auditEvery === "string" ? parseDuration(auditEvery) : (auditEvery ?? AUDIT_EVERY_MS);
+  if (ms >= 0 && Number.isFinite(ms)) return ms;
+  throw new StalewatchError(code, `invalid auditEvery ${auditEvery}`, 'use "10m", or 0 to turn audits off');
 }
 
 function sharedAccess(

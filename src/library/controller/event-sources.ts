@@ -43,6 +43,8 @@ export interface EventSourcesOptions {
    */
   readonly sourcesOf: (key: string) => EventSources | undefined;
   readonly caches: ControllerCaches;
+  /** The period of resyncs that the controller's cache doesn't provide itself, or 0. */
+  readonly ownResyncMs: number;
   readonly queue: PriorityQueue;
   readonly logInvalidReference: (origin: Origin) => void;
   readonly gate: ConsistencyGate;
@@ -99,10 +101,11 @@ export class EventSources {
       const isFirst = !seen.has(source.cached);
       seen.add(source.cached);
       const handOver = isFirst ? this.#handOver(source.cached.resource, on === options.for) : undefined;
-      return source.cached.cache.addHandler((event) => {
+      const handler = (event: InformerEvent<KubeObject>): void => {
         if (event.cause !== "watch" || !options.onWatchEvent) handle(source, event);
         else handOver?.(event);
-      });
+      };
+      return source.cached.cache.addResyncedHandler(handler, on === options.for ? this.#sources.ownResyncMs : 0);
     };
     return [
       onEvent(options.for, (source, event) => this.#ownEvent(source, event)),

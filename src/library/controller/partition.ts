@@ -29,6 +29,7 @@ export interface PartitionOptions extends Omit<
   readonly logInvalidReference: (origin: Origin) => void;
   readonly waitsForOwnWrites: boolean;
   readonly syncPeriodMs: number;
+  readonly sharesCaches: boolean;
   readonly cacheOf: (resource: Resource, scope: Scope) => Informer;
   readonly enqueue: (key: string, type: TriggerType, span?: SpanContext) => void;
   readonly sourcesOf: (key: string) => EventSources | undefined;
@@ -81,7 +82,8 @@ export class Partition {
     const triggerLinks = env.tracer.enabled ? shared.triggerLinks : undefined;
     this.caches = caches;
     this.gate = gate;
-    this.sources = new EventSources({ ...parts, namespace, triggerLinks });
+    const ownResyncMs = shared.sharesCaches ? syncPeriodMs : 0;
+    this.sources = new EventSources({ ...parts, namespace, triggerLinks, ownResyncMs });
     this.runner = new ReconcileRunner(parts);
     this.#enqueue = enqueue;
     if (options.sweep && syncPeriodMs > 0) {

@@ -6,7 +6,8 @@ export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
 export { podNamespace } from "./auth/service-account.ts";
-export { loadCluster } from "./cluster.ts";
+export type { AuthenticatingKubeConfig } from "./auth/application-credentials.ts";
+export { loadCluster, transportOf } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
 export {
   ApiError,
@@ -66,7 +67,7 @@ export {
   type ResourceOptions,
 } from "./resource.ts";
 export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./built-in/resources.ts";
-export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./built-in/core.ts";
+export type { Namespace, Node, PersistentVolumeClaim, Secret, Service, ServiceAccount } from "./built-in/core.ts";
 export type { CronJob, CronJobSpec, CronJobStatus, ObjectReference } from "./built-in/cronjob.ts";
 export type { Event, EventSeries } from "./built-in/event.ts";
 export { type Job, JOB_NAME_LABEL, type JobSpec, type JobStatus } from "./built-in/job.ts";

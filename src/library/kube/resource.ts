@@ -17,6 +17,8 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly keep?: readonly string[];
   /** @internal Replaces `keep`: returns what caches keep of the whole JSON of an object, which has `metadata`. */
   readonly read?: (json: Record<string, unknown>) => T;
+  /** @internal Replaces `JSON.parse` for watch events. */
+  readonly parseEvent?: (text: string) => unknown;
   /** The API server supports protobuf. Only true for built-in types. */
   readonly protobuf: boolean;
   /** A cache is empty and counts as synced while the API server does not serve the type. */

@@ -83,7 +83,8 @@ async function* readEvents<T extends KubeObject>(
   const protobuf = isProtobuf(response);
   if (!protobuf) await requireJson(response, subject);
   const frames = protobuf ? new LengthFrames() : new LineFrames();
-  const open: (frame: Span) => RawEvent = protobuf ? openProtobufEvent : openJsonEvent;
+  const { parseEvent } = decoder.resource;
+  const open = protobuf ? openProtobufEvent : (frame: Span): RawEvent => openJsonEvent(frame, parseEvent);
   const decode: UndecodedEvent<T>["decode"] = (type, object) => decodeEvent(decoder, { type, object }, subject);
   let isListing = sendInitialEvents;
   const read = (frame: Span): WatchEvent<T> => {

@@ -82,11 +82,6 @@ describe("a cache of unknown scope", () => {
     expect((await podsOf(run.sidecar, "orders"))?.message).toMatch(/its watch is dead or selectors exclude them/);
   });
 
-  it("of client-node is unknown instead, because a relist has moved it", async () => {
-    await using run = await afterMove(changeOtherType, "client-node-orders");
-    expect(staleAmong(await statesDuring(run.sidecar, 150, () => addPod()))).toEqual([]);
-  });
-
   it("is stalled too if another cache of its process has followed a bookmark", async () => {
     const jobs = target.store({ name: "orders", group: "batch", resource: "jobs", value: changeOtherType() });
     await using run = await afterMove(() => (jobs.value = addPod()));

@@ -72,7 +72,7 @@ describe.each(["Manager", "informerSource", "makeInformer"] as const)("a cache o
   });
 });
 
-describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (kind) => {
+describe.each(["Manager", "informerSource", "makeInformer"] as const)("the reflector of %s", (kind) => {
   it.each([0, 10, 23, 38, 50, 75, 130, 200])(
     "receives a change within 35 s if it comes %i s after the watch froze",
     async (seconds) => {
@@ -297,35 +297,4 @@ it("the sidecar neither renews nor checks a quiet watch, and exports no own stat
   await using scene = await start("sidecar");
   await scene.advance(190);
   expect([scene.requests, await scene.find(/^stalewatch_(own_cache|watch_renewals)/gm)]).toEqual([0, ""]);
-});
-
-describe("an informer of makeInformer", () => {
-  it("is ok if an earlier listener starts it again before the controller sees the error", async () => {
-    await using scene = await start("makeInformer", { restartsAtOnce: true });
-    scene.restarts = false;
-    scene.faults.breakWatches();
-    await scene.advance(95);
-    expect(await scene.stale()).toBe("");
-    scene.create("next");
-    await scene.advance(5);
-    expect(scene.seen).toContain("shop/next");
-  });
-
-  it("is rewound after a restore of etcd, at the cost of one list", async () => {
-    await using scene = await start("makeInformer");
-    await outage(scene, true);
-    await scene.advance(600);
-    expect([await scene.stale(), scene.lists]).toEqual(["stalled rewound", 1]);
-  });
-
-  it.each([
-    [true, ""],
-    [false, "stalled stopped"],
-  ])("that is started again after one error (%s) is '%s'", async (restarts, stale) => {
-    await using scene = await start("makeInformer");
-    scene.restarts = restarts;
-    scene.faults.breakWatches();
-    await scene.advance(95);
-    expect([await scene.stale(), scene.lists]).toEqual([stale, 0]);
-  });
 });

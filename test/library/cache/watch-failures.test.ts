@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { expect, it } from "vitest";
-import { reasonOf, WatchFailures } from "../../../src/library/cache/index.ts";
+import { reasonOf } from "../../../src/library/cache/index.ts";
+import { WatchFailures } from "../../../src/library/cache/watch-failures.ts";
 import { KubeClient, loadCluster, resources } from "../../../src/library/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { certificate, LoopbackServer, sendJson } from "../kube/loopback-server.ts";

@@ -1,4 +1,4 @@
-// The real informers and API clients of client-node, connected to an embedded cluster in virtual time.
+// Our informers, and the real informers and API clients of client-node, connected to an embedded cluster in virtual time.
 import { buffer } from "node:stream/consumers";
 import {
   BatchV1Api,
@@ -12,8 +12,12 @@ import {
   type Watch,
   wrapHttpLibrary,
 } from "@kubernetes/client-node";
-import { recordWrites } from "../../../src/client-node.ts";
-import { sleep } from "../../../src/library/base/index.ts";
+import { type ListFunction, type MakeInformerOptions, recordWrites } from "../../../src/client-node.ts";
+import { sleep, type Transport, whenAborted } from "../../../src/library/base/index.ts";
+import type { Connect } from "../../../src/library/client-node/connections.ts";
+import { HealingInformer } from "../../../src/library/client-node/healing-informer.ts";
+import { targetOfPath } from "../../../src/library/client-node/make-informer.ts";
+import { KubeClient } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const HEADERS = { accept: "application/json" };
@@ -50,8 +54,37 @@ export function batchOf(cluster: EmbeddedCluster, isRecorded = true): BatchV1Api
   return (isRecorded ? recordWrites(kubeConfig) : kubeConfig).makeApiClient(BatchV1Api);
 }
 
-/** Like `makeInformer`. Its watches request no bookmarks. */
-export function informerOf<T extends KubernetesObject>(
+export function connectTo(transport: Transport): Connect {
+  return (env) => Promise.resolve({ client: new KubeClient({ transport, env }), close: () => Promise.resolve() });
+}
+
+/** Like our `makeInformer`. Without options, it takes those of its controller. */
+export function informerOf<T>(
+  cluster: EmbeddedCluster,
+  path: string,
+  list: ListFunction<T>,
+  options?: MakeInformerOptions,
+): HealingInformer<T> {
+  return new HealingInformer({ ...targetOfPath(path, list), connect: connectTo(cluster.transport()) }, options);
+}
+
+/** An informer with one Job, which needs no cluster. */
+export function fixedInformer(): HealingInformer<KubernetesObject> {
+  const metadata = { namespace: "shop", name: "a", uid: "1", resourceVersion: "1" };
+  const list = { apiVersion: "batch/v1", kind: "JobList", metadata: { resourceVersion: "1" }, items: [{ metadata }] };
+  const transport: Transport = {
+    close: () => Promise.resolve(),
+    async exchange({ pool, signal }) {
+      if (pool === "watches" && signal) await whenAborted(signal);
+      throw new Error("no cluster");
+    },
+  };
+  const target = targetOfPath("/apis/batch/v1/jobs", () => Promise.resolve(list));
+  return new HealingInformer({ ...target, connect: connectTo(transport) });
+}
+
+/** Like client-node's `makeInformer`. Its watches request no bookmarks. */
+export function plainInformerOf<T extends KubernetesObject>(
   cluster: EmbeddedCluster,
   path: string,
   list: () => Promise<KubernetesListObject<T>>,

@@ -2,10 +2,9 @@ import type { V1CronJob, V1Job } from "@kubernetes/client-node";
 import * as fc from "fast-check";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { InformerController, type InformerControllerOptions } from "../../../src/client-node.ts";
+import { InformerController } from "../../../src/client-node.ts";
 import { defineResource, type Resource, resources } from "../../../src/index.ts";
 import { type LogFields, noopLog, seededRandom, sleep } from "../../../src/library/base/index.ts";
-import { withResource } from "../../../src/library/client-node/declared-resource.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { batchOf, informerOf } from "./application.ts";
@@ -59,8 +58,6 @@ interface Setup {
   readonly parts?: readonly string[];
   readonly isParallel?: boolean;
   readonly workMs?: () => number;
-  readonly jobs?: Partial<NonNullable<InformerControllerOptions<V1CronJob, never>["owns"]>[number]>;
-  readonly listsOnlyItems?: boolean;
 }
 
 /** A controller that creates those Jobs of each CronJob that are not in its informer. */
@@ -69,10 +66,7 @@ async function application(setup: Setup = {}) {
   const cluster = await EmbeddedCluster.start();
   const [batch, limited, registry] = [batchOf(cluster), LIMITERS[limiter](), new Registry()];
   const listCronJobs = () => batch.listCronJobForAllNamespaces();
-  const listJobs = async () => {
-    const list = await batch.listJobForAllNamespaces();
-    return setup.listsOnlyItems ? { items: list.items } : list;
-  };
+  const listJobs = () => batch.listJobForAllNamespaces();
   const cronJobs = informerOf(cluster, "/apis/batch/v1/cronjobs", listCronJobs);
   const jobs = informerOf<V1Job>(cluster, "/apis/batch/v1/jobs", listJobs);
   const warnings: string[] = [];
@@ -84,8 +78,8 @@ async function application(setup: Setup = {}) {
     return batch.createNamespacedJob({ namespace, body: { metadata, spec: { template } } });
   };
   const controller = new InformerController("report", {
-    for: { informer: cronJobs, list: listCronJobs, resource: resources.cronJobs },
-    owns: [{ informer: jobs, list: listJobs, resource: resources.jobs, ...setup.jobs } as never],
+    for: cronJobs,
+    owns: [jobs],
     concurrency,
     syncPeriod: 0,
     registry,
@@ -108,7 +102,7 @@ async function application(setup: Setup = {}) {
   const stop = new AbortController();
   const running = controller.run(stop);
   const advance = (ms: number): Promise<void> => cluster.settle({ advance: ms });
-  await Promise.all([cronJobs.start(), jobs.start(), advance(1_000)]);
+  await advance(1_000);
   return {
     faults: cluster.faults,
     warnings,
@@ -132,7 +126,6 @@ async function application(setup: Setup = {}) {
     async [Symbol.asyncDispose]() {
       stop.abort();
       await Promise.all([running, advance(60_000)]);
-      await Promise.all([cronJobs.stop(), jobs.stop()]);
       await cluster[Symbol.asyncDispose]();
     },
   };
@@ -202,103 +195,45 @@ it("no Job is created twice, with any order and concurrency of awaited writes, a
   await fc.assert(property, { seed: 1, numRuns: trials({ quick: 20, full: 300 }), endOnFailure: true });
 });
 
-describe("a declared resource", () => {
-  const jobs = { group: "batch", version: "v1", kind: "Job", resource: "jobs" };
-
-  it("needs only the apiVersion and the kind", async () => {
-    await using app = await application({ jobs: { resource: { apiVersion: "batch/v1", kind: "Job" } } });
-    await changeTwice(app);
-    expect([app.created(), app.warnings]).toEqual([["a", "b"], []]);
+it("a change of an owned object triggers its cluster-scoped owner, whose kind and scope the path does not show", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const { objects } = cluster;
+  const teams = defineResource({
+    group: "example.com",
+    version: "v1",
+    kind: "Team",
+    resource: "teams",
+    namespaced: false,
   });
-
-  it("without namespaces needs no `namespaced`: a change of an owned object triggers its reconcile", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    const { objects } = cluster;
-    const teams = defineResource({
-      group: "example.com",
-      version: "v1",
-      kind: "Team",
-      resource: "teams",
-      namespaced: false,
-    });
-    cluster.register(teams);
-    const { uid } = objects.create(teams, { metadata: { name: "a" } }).metadata;
-    const sourceOf = (type: Resource) => {
-      const apiVersion = `${type.group}/${type.version}`;
-      const list = () =>
-        Promise.resolve({
-          items: objects.list(type) as never[],
-          metadata: { resourceVersion: cluster.currentVersion() },
-        });
-      const informer = informerOf<V1Job>(cluster, `/apis/${apiVersion}/${type.resource}`, list);
-      return { informer, list, resource: { apiVersion, kind: type.kind } };
-    };
-    const [own, owned] = [sourceOf(teams), sourceOf(resources.jobs)];
-    const keys: string[] = [];
-    const env = { clock: cluster.clock, log: noopLog };
-    const controller = new InformerController("team", {
-      for: own,
-      owns: [owned],
-      reconcile: ({ key }) => keys.push(key),
-      env,
-    });
-    const stop = new AbortController();
-    const running = controller.run(stop);
-    await Promise.all([own.informer.start(), owned.informer.start(), cluster.settle({ advance: 1_000 })]);
-    const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Team", name: "a", uid, controller: true }];
-    objects.create(resources.jobs, { metadata: { name: "a", namespace, ownerReferences } });
-    await cluster.settle({ advance: 1_000 });
-    stop.abort();
-    await Promise.all([running, own.informer.stop(), owned.informer.stop(), cluster.settle({ advance: 1_000 })]);
-    expect(keys).toEqual(["a", "a"]);
+  cluster.register(teams);
+  const { uid } = objects.create(teams, { metadata: { name: "a" } }).metadata;
+  const sourceOf = (type: Resource) => {
+    const apiVersion = `${type.group}/${type.version}`;
+    const list = () =>
+      Promise.resolve({
+        apiVersion,
+        kind: `${type.kind}List`,
+        items: objects.list(type) as never[],
+        metadata: { resourceVersion: cluster.currentVersion() },
+      });
+    return informerOf<V1Job>(cluster, `/apis/${apiVersion}/${type.resource}`, list);
+  };
+  const [own, owned] = [sourceOf(teams), sourceOf(resources.jobs)];
+  const keys: string[] = [];
+  const env = { clock: cluster.clock, log: noopLog };
+  const controller = new InformerController("team", {
+    for: own,
+    owns: [owned],
+    reconcile: ({ key }) => keys.push(key),
+    env,
   });
-
-  it.each([
-    ["Ingress", "ingresses"],
-    ["NetworkPolicy", "networkpolicies"],
-    ["Gateway", "gateways"],
-    ["Endpoints", "endpoints"],
-    ["Sandbox", "sandboxes"],
-  ])("of kind %s has the plural %s", (kind, resource) => {
-    expect(withResource({ resource: { apiVersion: "v1", kind } }).resource).toMatchObject({ group: "", resource });
-  });
-
-  it.each([
-    [{ group: "batch/v1" }, /wrong type.*group: \\"batch\\"/],
-    [{ group: "Batch" }, /wrong type.*group: \\"batch\\"/],
-    [{ group: "/apis/batch" }, /wrong type.*group: \\"batch\\"/],
-    [{ group: "/api/v1" }, /wrong type.*group: \\"\\"/],
-    [{ resource: "Jobs" }, /wrong plural.*resource: \\"jobs\\"/],
-    [{ resource: "Job" }, /wrong plural.*resource: \\"jobs\\"/],
-    [{ resource: "jobs.batch" }, /wrong plural.*resource: \\"jobs\\"/],
-    [{ resource: "" }, /wrong plural.*resource: \\"jobs\\"/],
-  ])("with %o is logged once with the right value, and the controller runs", async (wrong, message) => {
-    await using app = await application({ jobs: { resource: { ...jobs, ...wrong } } });
-    expect(app.warnings).toEqual([expect.stringMatching(message)]);
-    app.touch("a");
-    await app.advance(1_000);
-    expect(app.created()).toEqual(["a"]);
-    expect(app.warnings).toHaveLength(1);
-  });
-
-  it.each([
-    [{ resource: { ...jobs, group: "apps" } }, /wrong type.*apiVersion: \\"batch\/v1\\", kind: \\"Job/],
-    [{ resource: { ...jobs, kind: "Jobs" } }, /wrong type.*kind: \\"Job\\"/],
-    [{ resource: { ...jobs, resource: "job" } }, /wrong plural.*resource: \\"jobs\\"/],
-    [{ scope: { namespace: "other" } }, /wrong scope.*"shop\/[ab]-/],
-    [{ scope: { labelSelector: "app=other" } }, /wrong scope/],
-  ])("%j is logged once", async (wrong, message) => {
-    await using app = await application({ jobs: wrong });
-    await changeTwice(app);
-    expect(app.warnings).toEqual([expect.stringMatching(message)]);
-  });
-});
-
-it.each([
-  [true, [expect.stringMatching(/no resourceVersion.*jobs.*return the whole response/)]],
-  [false, []],
-])("a list function that returns only items (%s) is logged once", async (listsOnlyItems, warnings) => {
-  await using app = await application({ listsOnlyItems });
-  await app.advance(60_000);
-  expect(app.warnings).toEqual(warnings);
+  const stop = new AbortController();
+  const running = controller.run(stop);
+  await cluster.settle({ advance: 1_000 });
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Team", name: "a", uid, controller: true }];
+  objects.create(resources.jobs, { metadata: { name: "a", namespace, ownerReferences } });
+  await cluster.settle({ advance: 1_000 });
+  stop.abort();
+  await Promise.all([running, cluster.settle({ advance: 1_000 })]);
+  expect(keys).toEqual(["a", "a"]);
 });

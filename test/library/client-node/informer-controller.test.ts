@@ -5,7 +5,7 @@ import { InformerController, type InformerControllerOptions } from "../../../src
 import { defineInterval, resources } from "../../../src/index.ts";
 import { type LogFields, noopLog, sleep } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { batchOf, informerOf } from "./application.ts";
+import { batchOf, informerOf, plainInformerOf } from "./application.ts";
 
 const namespace = "shop";
 const Poll = defineInterval({ name: "Poll", duration: "20s", type: "wait" });
@@ -28,25 +28,22 @@ const touch = (): unknown =>
 
 /** A controller that creates a Job for each CronJob that has none in its informer. Its informer of Jobs watches one namespace. */
 async function application(
-  setup: { isRecorded?: boolean; startsJobs?: boolean; jobNamespace?: string; registry?: Registry } = {},
+  setup: { isRecorded?: boolean; jobNamespace?: string; registry?: Registry } = {},
   more: Partial<InformerControllerOptions<V1CronJob, "Poll">> = {},
 ) {
-  const { isRecorded = true, startsJobs = true, jobNamespace = namespace, registry = new Registry() } = setup;
+  const { isRecorded = true, jobNamespace = namespace, registry = new Registry() } = setup;
   const batch = batchOf(cluster, isRecorded);
-  const state = { reconciles: 0, jobLists: 0, errors: [] as unknown[], hangs: false, workMs: 0 };
+  const state = { reconciles: 0, jobLists: 0, errors: [] as unknown[], workMs: 0 };
   const listCronJobs = () => batch.listCronJobForAllNamespaces();
-  const listJobs = () => (
-    (state.jobLists += 1),
-    state.hangs ? new Promise<never>(() => {}) : batch.listNamespacedJob({ namespace })
-  );
+  const listJobs = () => ((state.jobLists += 1), batch.listNamespacedJob({ namespace }));
   const cronJobs = informerOf(cluster, "/apis/batch/v1/cronjobs", listCronJobs);
   const jobs = informerOf(cluster, `/apis/batch/v1/namespaces/${namespace}/jobs`, listJobs);
   const warnings: string[] = [];
   const warn = (message: string, fields?: LogFields): void =>
     void warnings.push(`${message} ${JSON.stringify(fields)}`);
   const controller = new InformerController("report", {
-    for: { informer: cronJobs, list: listCronJobs, resource: resources.cronJobs },
-    owns: [{ informer: jobs, list: listJobs, resource: resources.jobs }],
+    for: cronJobs,
+    owns: [jobs],
     intervals: [Poll],
     syncPeriod: 0,
     registry,
@@ -66,12 +63,11 @@ async function application(
   });
   const stop = new AbortController();
   const running = controller.run(stop);
-  await Promise.all([cronJobs.start(), startsJobs && jobs.start(), advance(1_000)]);
+  await advance(1_000);
   const end = async (): Promise<void> => {
     stop.abort();
     await advance(1_000);
     await running;
-    await Promise.all([cronJobs.stop(), jobs.stop()]);
   };
   return { controller, batch, jobs, state, warnings, registry, [Symbol.asyncDispose]: end };
 }
@@ -123,13 +119,33 @@ describe("with Jobs 5 s late, a controller", () => {
     expect(page).toMatch(/^stale_sync_skips_total\{controller="report",group="batch",resource="jobs"\} [1-9]/m);
     const version = cluster.objects.list(resources.jobs)[0]?.metadata.resourceVersion;
     expect(page).toContain(
-      `\nstore_resource_version{name="client-node-report",group="batch",version="v1",resource="jobs"} ${version}\n`,
+      `\nstore_resource_version{name="report",group="batch",version="v1",resource="jobs"} ${version}\n`,
     );
     expect(page).toContain('rest_client_requests_total{code="201",method="POST",host="cluster.test"} 1');
-    expect(page).not.toContain("stalewatch_cache_scope_info{");
+    expect(page).toMatch(/^stalewatch_cache_scope_info\{.*"jobs",cache_namespace="shop"/m);
     expect(page).toMatch(/^stalewatch_build_info\{.* 1$/m);
     expect(app.warnings).toEqual([]);
     expect(app.state.jobLists).toBe(1);
+  });
+
+  it("shows a reconcile what was just written for another object, and lets it change that copy", async () => {
+    const seen: number[] = [];
+    await using app = await application(
+      {},
+      {
+        async reconcile({ object }) {
+          const jobs = app.jobs.list();
+          seen.push(jobs.length);
+          for (const { metadata } of jobs) Object.assign(metadata?.labels ?? {}, { changed: "" });
+          const metadata = { name: object.metadata?.name ?? "", labels: { a: "b" } };
+          await app.batch.createNamespacedJob({ namespace, body: { metadata, spec: { template } } });
+        },
+      },
+    );
+    cluster.faults.delay(resources.jobs, 5_000);
+    for (const name of "abc") addCronJob(name);
+    await advance(1_000);
+    expect([seen, app.warnings]).toEqual([[0, 1, 2], []]);
   });
 
   it("waits for a write that a reconcile sends after its timeout", async () => {
@@ -215,28 +231,43 @@ describe("a controller", () => {
     expect([jobCount(), app.warnings]).toEqual([1, []]);
   });
 
-  it("waits at most 90 s for a write that its informer does not select", async () => {
+  it("doesn't wait for a write outside of its informer's path", async () => {
     await using app = await application({ jobNamespace: "default" });
     addCronJob();
     await advance(1_000);
     touch();
-    await advance(80_000);
-    expect(app.state.reconciles).toBe(1);
-    await advance(20_000);
+    await advance(1_000);
     expect(app.state.reconciles).toBe(2);
   });
 
-  it("keeps waiting for an informer that is really stale, and shows the whole wait", async () => {
-    const registry = new Registry();
-    await using app = await application({ registry });
-    cluster.faults.delay(resources.jobs, 600_000);
+  it("repairs an informer that has lost the event for its write", async () => {
+    await using app = await application();
+    cluster.faults.dropNext(resources.jobs, 1);
     addCronJob();
     await advance(1_000);
     touch();
-    await advance(400_000);
-    expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
-    expect(await registry.metrics()).toMatch(/^stalewatch_longest_stale_sync_wait_seconds\{.*"jobs".*\} 400$/m);
-    expect(await registry.metrics()).toMatch(/^stalewatch_own_cache_state\{.*"jobs".*state="lagging".*\} 1$/m);
+    await advance(120_000);
+    expect([app.state.reconciles > 1, jobCount(), app.jobs.list().length]).toEqual([true, 1, 1]);
+  });
+
+  it("continues with an informer that was started before it, without another list or event", async () => {
+    const [registry, events, env] = [new Registry(), [] as string[], { clock: cluster.clock, log: noopLog }];
+    const list = () => (events.push("list"), batchOf(cluster).listCronJobForAllNamespaces());
+    const informer = informerOf(cluster, "/apis/batch/v1/cronjobs", list, { env });
+    informer.on("change", () => events.push("change"));
+    addCronJob();
+    await Promise.all([informer.start(), advance(1_000)]);
+    const stop = new AbortController();
+    const reconcile = (): unknown => events.push("reconcile");
+    const running = new InformerController("report", { for: informer, reconcile, registry, env }).run(stop);
+    await advance(1_000);
+    expect(await registry.metrics()).toMatch(/^store_resource_version\{name="report",.*"cronjobs"/m);
+    stop.abort();
+    await Promise.all([running, advance(1_000)]);
+    touch();
+    await advance(1_000);
+    await informer.stop();
+    expect(events).toEqual(["list", "change", "reconcile", "change"]);
   });
 
   it("rejects a second run, and continues the first", async () => {
@@ -262,7 +293,8 @@ describe("a controller", () => {
     await using app = await application();
     const keys: string[] = [];
     const other = new InformerController("other", {
-      for: { informer: app.jobs, list: () => app.batch.listNamespacedJob({ namespace }), resource: resources.jobs },
+      for: app.jobs,
+      syncPeriod: "1m",
       reconcile: ({ key }) => keys.push(key),
       registry: app.registry,
       env: { clock: cluster.clock, log: noopLog },
@@ -271,12 +303,14 @@ describe("a controller", () => {
     const running = other.run(stop);
     addCronJob();
     await advance(1_000);
-    expect((await app.registry.metrics()).match(/^store_resource_version\{.*"jobs"/gm)).toHaveLength(2);
+    expect((await app.registry.metrics()).match(/^store_resource_version\{.*"jobs"/gm)).toHaveLength(1);
+    await advance(140_000);
     stop.abort();
     await Promise.all([running, advance(1_000)]);
     addCronJob("b");
     await advance(1_000);
-    expect([keys.length, app.state.reconciles, app.warnings]).toEqual([1, 4, []]);
+    // Only the other controller has resyncs.
+    expect([keys.length, app.state.reconciles, app.warnings]).toEqual([2, 4, []]);
   });
 
   it("gets client-node's own error for a rejected write", async () => {
@@ -290,35 +324,6 @@ describe("a controller", () => {
 });
 
 describe("one message is logged, and reconciles continue,", () => {
-  it("if an informer starts late", async () => {
-    await using app = await application({ startsJobs: false });
-    addCronJob();
-    await advance(300_000);
-    expect(app.warnings).toEqual([
-      expect.stringMatching(/informer of jobs.v1.batch has not listed its objects.*call its start\(\)/),
-      expect.stringMatching(/^Cache is stale .*"never_synced","reason":"stopped"/),
-    ]);
-    expect(jobCount()).toBe(0);
-    await Promise.all([app.jobs.start(), advance(30_000)]);
-    expect(jobCount()).toBe(1);
-  });
-
-  it("if an informer fails and is started again", async () => {
-    await using app = await application();
-    cluster.faults.breakWatches(resources.jobs);
-    await advance(60_000);
-    addCronJob();
-    await advance(1_000);
-    touch();
-    await advance(20_000);
-    expect(app.warnings).toEqual([
-      expect.stringMatching(/informer of jobs.v1.batch has stopped.*call its start\(\) again/),
-    ]);
-    expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
-    await Promise.all([app.jobs.start(), advance(5_000)]);
-    expect([app.state.reconciles > 1, jobCount(), app.state.jobLists]).toEqual([true, 1, 1]);
-  });
-
   it.each([
     ["executed", () => cluster.faults.loseAnswers({ match: { verb: "create" }, times: 1 })],
     ["not executed", () => cluster.faults.failRequests({ match: { verb: "create" }, status: 504, times: 1 })],
@@ -329,29 +334,8 @@ describe("one message is logged, and reconciles continue,", () => {
     addCronJob();
     await advance(20_000);
     expect(app.warnings).toEqual([expect.stringContaining("Reconciler error")]);
-    expect([jobCount(), app.state.jobLists]).toEqual([1, 2]);
-  });
-
-  it("if an informer is stopped", async () => {
-    await using app = await application();
-    await advance(5_000);
-    await app.jobs.stop();
-    await advance(60_000);
-    addCronJob();
-    await advance(1_000);
-    expect([app.warnings, jobCount()]).toEqual([[expect.stringContaining("informer of jobs.v1.batch has stopped")], 1]);
-  });
-
-  it("if the list function never returns", async () => {
-    await using app = await application();
-    app.state.hangs = true;
-    cluster.faults.failRequests({ match: { verb: "create" }, status: 504, times: 1 });
-    addCronJob();
-    await advance(10_000);
-    app.state.hangs = false;
-    await advance(70_000);
-    expect(app.warnings.slice(1)).toEqual([expect.stringContaining("list function of jobs has not returned")]);
     expect(jobCount()).toBe(1);
+    expect(app.state.jobLists).toBeLessThanOrEqual(2);
   });
 
   it("if the registry has some of the names", async () => {
@@ -379,8 +363,17 @@ it("a registry for OpenMetrics gets each counter with one _total", async () => {
   }
 });
 
-it("a source without its list function is rejected with an example", () => {
-  const informer = informerOf(cluster, "/apis/batch/v1/jobs", () => Promise.resolve({ items: [] }));
-  const options = { for: { informer, resource: resources.jobs }, reconcile: () => {}, registry: new Registry() };
-  expect(() => new InformerController("report", options as never)).toThrow(/has no valid list: pass \{ informer/);
+it("an informer of client-node is rejected with the import to change", () => {
+  const informer = plainInformerOf(cluster, "/apis/batch/v1/jobs", () => Promise.resolve({ items: [] }));
+  for (const source of [informer, { informer, resource: resources.jobs }])
+    expect(() => new InformerController("report", { for: source, reconcile() {} })).toThrow(
+      'import makeInformer from "stalewatch/client-node" instead of "@kubernetes/client-node"',
+    );
+});
+
+it("run rejects if an informer's path and list function are about different types", async () => {
+  const informer = informerOf(cluster, "/apis/batch/v1/jobs", () => batchOf(cluster).listCronJobForAllNamespaces());
+  const env = { clock: cluster.clock, log: noopLog };
+  const running = new InformerController("report", { for: informer, reconcile() {}, env }).run();
+  await Promise.all([expect(running).rejects.toThrow(/v1\/jobs.*CronJobList/), advance(1_000)]);
 });

@@ -9,9 +9,10 @@ import {
   recordWrites,
 } from "../../../src/client-node.ts";
 import { type KubeObject, resources } from "../../../src/index.ts";
-import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
-import { BuiltInformer } from "../../../src/library/client-node/built-informer.ts";
-import { defineResource, KubeClient, type Resource, type Scope } from "../../../src/library/kube/index.ts";
+import { type LogFields, noopLog, type Transport } from "../../../src/library/base/index.ts";
+import { HealingInformer } from "../../../src/library/client-node/healing-informer.ts";
+import { targetOfType } from "../../../src/library/client-node/make-informer.ts";
+import { KubeClient, type Resource, type Scope } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const namespace = "shop";
@@ -27,17 +28,23 @@ const advance = (ms: number): Promise<void> => cluster.settle({ advance: ms });
 const store = (job: object): KubeObject => cluster.objects.create(resources.jobs, job as never);
 const jobCount = (): number => cluster.objects.list(resources.jobs).length;
 
-/** Like `informerSource`, but in virtual time. Returns `list` as client-node 0.x does. */
-function built({ group, version, kind, resource: plural }: Resource, scope: Scope = {}) {
-  const resource = defineResource({ group, version, kind, resource: plural, namespaced: true });
-  const state = { lists: 0, connections: 0 };
-  const informer = new BuiltInformer<KubeObject>(resource, scope, (env) => {
-    state.connections += 1;
-    const close = (): Promise<void> => Promise.resolve(void (state.connections -= 1));
-    return Promise.resolve({ client: new KubeClient({ transport: cluster.transport(), env }), close });
+/** Like `informerSource`, but in virtual time. Counts the relists. */
+function built(resource: Resource, scope: Scope = {}) {
+  const state = { lists: -1, connections: 0 };
+  const direct = cluster.transport();
+  const transport: Transport = {
+    close: () => direct.close(),
+    exchange: (request) => ((state.lists += Number(request.path.includes("limit=500"))), direct.exchange(request)),
+  };
+  const informer = new HealingInformer<KubeObject>({
+    ...targetOfType(resource, scope),
+    connect(env) {
+      state.connections += 1;
+      const close = (): Promise<void> => Promise.resolve(void (state.connections -= 1));
+      return Promise.resolve({ client: new KubeClient({ transport, env }), close });
+    },
   });
-  const list = async () => ((state.lists += 1), { body: await informer.listLive() });
-  return { informer, list, resource, state };
+  return { informer, state };
 }
 
 /** Creates a Job with `create` for a CronJob, if the informer has none. */
@@ -160,14 +167,6 @@ describe("recordWrites with client-node 0.x", () => {
   });
 
   it.each([
-    [
-      "an older informer",
-      () =>
-        new InformerController("a", {
-          for: { ...built(resources.jobs), informer: { on() {} } as never },
-          reconcile() {},
-        }),
-    ],
     ["no makeApiClient", () => recordWrites({} as never)],
     [
       "no interceptors",
@@ -212,10 +211,10 @@ describe("a built informer", () => {
     expect(isShared).toEqual([true, true]);
   });
 
-  it("exports the scope of its requests until it stops, whatever is declared", async () => {
+  it("exports the scope of its requests until it stops", async () => {
     const registry = new Registry();
     const controller = new InformerController("report", {
-      for: { ...built(resources.jobs, { namespace, labelSelector: "tier=gold" }), scope: { namespace } },
+      for: built(resources.jobs, { namespace, labelSelector: "tier=gold" }),
       reconcile() {},
       registry,
       env: { clock: cluster.clock, log: noopLog },
@@ -225,7 +224,7 @@ describe("a built informer", () => {
     const running = controller.run(stop);
     await advance(1_000);
     expect(await scopes()).toEqual([
-      'stalewatch_cache_scope_info{name="client-node-report",group="batch",version="v1",resource="jobs",cache_namespace="shop",label_selector="tier=gold",field_selector=""} 1',
+      'stalewatch_cache_scope_info{name="report",group="batch",version="v1",resource="jobs",cache_namespace="shop",label_selector="tier=gold",field_selector=""} 1',
     ]);
     stop.abort();
     await Promise.all([running, advance(1_000)]);

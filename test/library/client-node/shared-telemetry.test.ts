@@ -6,19 +6,12 @@ import { trace } from "@opentelemetry/api";
 import { Gauge, Registry } from "prom-client";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
-import { resources } from "../../../src/index.ts";
 import { noopLog, systemClock } from "../../../src/library/base/index.ts";
 import { shareTelemetry } from "../../../src/library/client-node/shared-telemetry.ts";
 import { ApplicationMeter } from "../../../src/library/telemetry/index.ts";
+import { fixedInformer } from "./application.ts";
 
 const isTracing = (): boolean => trace.getTracer("test").startSpan("probe").isRecording();
-const informer = {
-  on() {},
-  off() {},
-  list: () => [{ metadata: { namespace: "shop", name: "a", uid: "1", resourceVersion: "1" } }],
-  latestResourceVersion: () => "1",
-};
-const source = { informer, list: () => Promise.resolve({ items: [] }), resource: resources.jobs };
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -51,7 +44,9 @@ it.each([
   const stop = new AbortController();
   const warn = vi.fn<typeof noopLog.warn>();
   const env = { log: { ...noopLog, warn } };
-  await new InformerController("report", { for: source, reconcile: () => stop.abort(), env, ...options }).run(stop);
+  await new InformerController("report", { for: fixedInformer(), reconcile: () => stop.abort(), env, ...options }).run(
+    stop,
+  );
   expect(received.get("/v1/metrics")).toContain("workqueue_adds_total");
   expect(received.get("/v1/traces")).toContain("report");
   expect(warn.mock.calls.filter(([message]) => /OpenTelemetry|OTLP/.test(message))).toEqual([]);
@@ -66,7 +61,9 @@ it.each([
   const registry = { registerMetric, getSingleMetric() {}, metrics };
   const env = { log: { ...noopLog, error } };
   const stop = new AbortController();
-  await new InformerController("report", { for: source, reconcile: () => stop.abort(), registry, env }).run(stop);
+  await new InformerController("report", { for: fixedInformer(), reconcile: () => stop.abort(), registry, env }).run(
+    stop,
+  );
   const unsupported = { code: "UNSUPPORTED_VERSION", remedy: "use prom-client 13 or newer, or omit registry" };
   expect(error.mock.calls.map(([, fields]) => fields)).toEqual(isSupported ? [] : [unsupported]);
   expect(registerMetric.mock.calls.length > 0).toBe(isSupported);
@@ -77,7 +74,7 @@ it("a registry that is merged before run has all metrics of the controller, and 
   const stop = new AbortController();
   const pages: string[] = [];
   const controller = new InformerController("report", {
-    for: source,
+    for: fixedInformer(),
     registry,
     async reconcile() {
       pages.push(await merged.metrics());
@@ -106,7 +103,12 @@ it.each([
   const registry = new Registry();
   const stop = new AbortController();
   const env = { log: noopLog };
-  const controller = new InformerController("report", { for: source, registry, env, reconcile: () => stop.abort() });
+  const controller = new InformerController("report", {
+    for: fixedInformer(),
+    registry,
+    env,
+    reconcile: () => stop.abort(),
+  });
   new Gauge({ name, help: "Own.", registers: [registry] }).set(7);
   const merged = Registry.merge([registry, new Registry()]);
   await controller.run(stop);

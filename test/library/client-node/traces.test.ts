@@ -1,19 +1,16 @@
 import { expect, it } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
-import { resources } from "../../../src/index.ts";
 import { noopLog } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { RecordingTracer } from "../controller/recording.ts";
-import { batchOf } from "./application.ts";
+import { batchOf, fixedInformer } from "./application.ts";
 
 it("a trace names the trigger, and describes a write of client-node", async () => {
   await using cluster = await EmbeddedCluster.start();
-  const metadata = { namespace: "shop", name: "a", uid: "1", resourceVersion: "1" };
-  const informer = { on() {}, off() {}, list: () => [{ metadata }], latestResourceVersion: () => "1" };
   const tracer = new RecordingTracer();
   const stop = new AbortController();
   await new InformerController("report", {
-    for: { informer, list: () => Promise.resolve({ items: [] }), resource: resources.jobs },
+    for: fixedInformer(),
     reconcile: () =>
       batchOf(cluster)
         .deleteNamespacedJob({ namespace: "shop", name: "b", gracePeriodSeconds: 1 })

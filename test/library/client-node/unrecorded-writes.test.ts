@@ -18,8 +18,8 @@ async function warningsOf(change: "labels" | "status" | "job", reconcile: (creat
   const jobs = informerOf(cluster, "/apis/batch/v1/jobs", listJobs);
   const warnings: string[] = [];
   const controller = new InformerController("report", {
-    for: { informer: cronJobs, list: listCronJobs, resource: resources.cronJobs },
-    owns: [{ informer: jobs, list: listJobs, resource: resources.jobs }],
+    for: cronJobs,
+    owns: [jobs],
     reconcile: () => reconcile(() => batchOf(cluster)),
     registry: new Registry(),
     env: { clock: cluster.clock, log: { ...noopLog, warn: (message) => void warnings.push(message) } },
@@ -30,7 +30,7 @@ async function warningsOf(change: "labels" | "status" | "job", reconcile: (creat
   }).metadata;
   const stop = new AbortController();
   const running = controller.run(stop);
-  await Promise.all([cronJobs.start(), jobs.start(), cluster.settle({ advance: 1_000 })]);
+  await cluster.settle({ advance: 1_000 });
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "a", uid, controller: true }];
   for (const name of ["x", "y"]) {
     const patch = change === "status" ? { status: { active: [{ name }] } } : { metadata: { labels: { name } } };
@@ -40,7 +40,6 @@ async function warningsOf(change: "labels" | "status" | "job", reconcile: (creat
   }
   stop.abort();
   await Promise.all([running, cluster.settle({ advance: 1_000 })]);
-  await Promise.all([cronJobs.stop(), jobs.stop()]);
   return warnings;
 }
 

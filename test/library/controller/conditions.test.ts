@@ -109,7 +109,7 @@ test("a condition and an Event omit what a webhook has returned to another clien
   const write = { verb: "patch", resource, ref: { namespace: "shop", name: "a" } } as const;
   const { conditions } = await start(rig, async (context) => {
     const send = () => Promise.reject(rejectionOf(write, 403, [{ message }]));
-    await Promise.allSettled([(context.write as RecordingWriter<ObjectWithConditions>).record(write, () => {}, send)]);
+    await Promise.allSettled([(context.write as RecordingWriter<ObjectWithConditions>).record(write, send)]);
     context.event("Warning", "NotSaved", message);
     await setConditions(context, { ...READY, message });
   });

@@ -1,13 +1,14 @@
-// A controller that only reads Jobs, with each kind of cache.
+// A controller that only reads Jobs, with each kind of cache. `makeInformer` has only event handlers, and restarts at once after an error.
 import { Registry } from "prom-client";
 import { InformerController } from "../../../src/client-node.ts";
-import { type LogFields, noopLog, type Transport } from "../../../src/library/base/index.ts";
-import { BuiltInformer } from "../../../src/library/client-node/built-informer.ts";
+import { type LogFields, noopLog, type Transport, whenAborted } from "../../../src/library/base/index.ts";
+import { HealingInformer } from "../../../src/library/client-node/healing-informer.ts";
+import { targetOfPath, targetOfType } from "../../../src/library/client-node/make-informer.ts";
 import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/library/controller/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
+import { keyOf, KubeClient, type KubeObject, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { ApplicationMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { batchOf, informerOf } from "../client-node/application.ts";
+import { batchOf, connectTo } from "../client-node/application.ts";
 
 const { jobs } = resources;
 const spec = { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } } };
@@ -17,7 +18,6 @@ type Kind = "Manager" | "informerSource" | "makeInformer" | "sidecar";
 interface Options {
   readonly resource?: Resource;
   readonly namespaces?: string[];
-  readonly restartsAtOnce?: boolean;
   readonly delaySeconds?: number;
   readonly auditEvery?: string | number;
   readonly labelSelector?: string;
@@ -28,7 +28,6 @@ export async function start(kind: Kind, options: Options = {}) {
   const {
     resource = jobs,
     namespaces = ["shop"],
-    restartsAtOnce = false,
     delaySeconds,
     auditEvery = "10m",
     labelSelector,
@@ -48,7 +47,6 @@ export async function start(kind: Kind, options: Options = {}) {
   const scene = {
     lists: 0,
     requests: 0,
-    restarts: true,
     seen: new Set<string>(),
     rewrite: (path: string, _isAudit: boolean) => path,
   };
@@ -66,23 +64,23 @@ export async function start(kind: Kind, options: Options = {}) {
     },
   };
   const client = new KubeClient({ transport, env });
+  const connect = connectTo(transport);
   const reconcile = ({ key }: { key: string }): undefined => void scene.seen.add(key);
   const stop = new AbortController();
   const { signal } = stop;
   const run = async (): Promise<void> => {
     if (kind === "informerSource") {
-      const informer = new BuiltInformer(resource, selectors, async () => ({ client, async close() {} }));
-      const source = { informer, resource, list: () => informer.listLive() };
-      return new InformerController("a", { for: source, reconcile, registry, env, auditEvery }).run({ signal });
+      const informer = new HealingInformer<KubeObject>({ ...targetOfType(resource, selectors), connect });
+      return new InformerController("a", { for: informer, reconcile, registry, env, auditEvery }).run({ signal });
     }
     if (kind === "makeInformer") {
-      const list = () => ((scene.lists += 1), batchOf(cluster).listJobForAllNamespaces());
-      const informer = informerOf(cluster, "/apis/batch/v1/jobs", list);
-      if (restartsAtOnce) informer.on("error", () => !signal.aborted && void informer.start());
-      const controller = new InformerController("a", { for: { informer, resource, list }, reconcile, registry, env });
-      informer.on("error", () => scene.restarts && clock.setTimer(() => void informer.start(), 5_000));
-      void informer.start();
-      return controller.run({ signal });
+      const list = () => ((scene.lists += 1), batchOf(cluster).listJobForAllNamespaces(selectors));
+      const target = targetOfPath("/apis/batch/v1/jobs", list, labelSelector);
+      const informer = new HealingInformer<KubeObject>({ ...target, connect }, { registry, env, auditEvery });
+      informer.on("change", ({ metadata }: KubeObject) => reconcile({ key: keyOf(metadata) }));
+      informer.on("error", () => !signal.aborted && informer.stop().then(() => informer.start()));
+      await informer.start();
+      return whenAborted(signal).then(() => informer.stop());
     }
     const controllers = namespaces.map(
       (namespace) => new Controller(namespace, { for: { resource, scope: { namespace, ...selectors } }, reconcile }),

@@ -6,6 +6,7 @@ import { noopLog } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 type Named = { program?: string };
+import { fixedInformer } from "../client-node/application.ts";
 
 const NAMES = ["backup", "restore"];
 
@@ -30,10 +31,8 @@ async function pageOfManager(named: Named): Promise<string> {
 /** Only the second controller gets the option. */
 function pageOfAdapter(named: Named): Promise<string> {
   const registry = new Registry();
-  const informer = { on() {}, off() {}, list: () => [], latestResourceVersion: () => "" };
-  const source = { informer, list: () => Promise.resolve({ items: [] }), resource: resources.jobs };
   for (const [index, name] of NAMES.entries())
-    void new InformerController(name, { for: source, registry, reconcile() {}, ...(index === 1 && named) });
+    void new InformerController(name, { for: fixedInformer(), registry, reconcile() {}, ...(index === 1 && named) });
   return registry.metrics();
 }
 

@@ -26,7 +26,7 @@ const RUNS_MS = 200_000;
 const PROGRAMS = {
   "go-twin": ["--mode=plain"],
   "go-audited": ["--mode=default", "--audit-every=20s"],
-  "node-twin": ["--mode=informer"],
+  "node-twin": ["--mode=client-node"],
   "node-audited": ["--mode=manager", "--audit-every=20s"],
 };
 

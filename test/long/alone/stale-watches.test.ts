@@ -14,7 +14,7 @@ const TOOLS = [
   "prometheus-alertmanager",
   "widget-operator",
 ] as const;
-const WITH_GOAL = ["go-reader", "go-writer", "go-informer", "manager-reader", "manager-writer"];
+const WITH_GOAL = ["go-reader", "go-writer", "go-informer", "manager-reader", "manager-writer", "informer"];
 
 /** Times are seconds since the fault. */
 interface Outcome {

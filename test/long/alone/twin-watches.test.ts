@@ -13,6 +13,7 @@ const PROGRAMS = {
   "go-informer-twin": ["--mode=informer-plain", "--twin"],
   "go-informer": ["--mode=informer-default", "--twin", "--audit-every=1m"],
   "node-twin": ["--mode=alone", "--twin"],
+  "node-informer": ["--mode=informer", "--twin", "--audit-every=1m"],
   "node-unaudited": ["--mode=manager", "--twin", "--audit-every=0s"],
   "node-audited": ["--mode=manager", "--twin", "--audit-every=1m"],
 };
@@ -21,6 +22,7 @@ const PAIRS = [
   ["go-default", "go-twin"],
   ["go-audited", "go-twin"],
   ["go-informer", "go-informer-twin"],
+  ["node-informer", "node-twin"],
   ["node-unaudited", "node-twin"],
   ["node-audited", "node-twin"],
 ] as const;
@@ -152,7 +154,7 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
       expect(outcomeOf(fault, kind).changes.size).toBe(CREATES.length);
     });
 
-    // A plain informer has no reconciler, and creates nothing.
+    // A plain informer has no gate.
     if (kind.includes("informer")) return;
     test("creates no child twice if its store is slow, although its twin does", () => {
       expect(outcomeOf("slow-store", kind).duplicates).toBe(0);
@@ -171,6 +173,7 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
   describe.each([
     ["go-audited", "go-twin"],
     ["go-informer", "go-informer-twin"],
+    ["node-informer", "node-twin"],
     ["node-audited", "node-twin"],
   ])("%s", (kind, kindOfTwin) => {
     test.each(LOST_CHANGES)("logs '%s' by the next audit, although that event was lost", (line) => {

@@ -25,7 +25,7 @@ const group = "example.com";
 const PROGRAMS = {
   "idle-plain": ["--mode=plain", "--idle=200"],
   "idle-default": ["--mode=default", "--idle=200"],
-  "idle-client-node": ["--mode=informer", "--idle=200"],
+  "idle-client-node": ["--mode=client-node", "--idle=200"],
   "idle-manager": ["--mode=manager", "--idle=200"],
   "large-plain": ["--mode=plain", "--secrets=large"],
   "large-default": ["--mode=default", "--secrets=large"],

@@ -38,9 +38,9 @@ test("a controller on client-node 0.17 waits for its own writes", async () => {
 test("prom-client 12 gets no metrics of the controller, and keeps its own", async () => {
   const script = `
     const { register, Counter } = require("prom-client-12");
-    const { InformerController } = require("stalewatch/client-node");
+    const { InformerController, makeInformer } = require("stalewatch/client-node");
     new Counter({ name: "own_total", help: "Own." });
-    const source = { informer: { latestResourceVersion() {}, on() {} }, list() {}, resource: { apiVersion: "v1", kind: "Pod" } };
+    const source = makeInformer({ getCurrentCluster() {} }, "/api/v1/pods", () => {});
     new InformerController("a", { for: source, registry: register, reconcile() {} });
     console.log(register.metrics());`;
   const { stdout } = await run(process.execPath, ["-e", script], installed.folder);

@@ -18,8 +18,7 @@ async function main() {
   const create = (api, body) => call(api, "createNamespacedJob", { namespace: body.metadata.namespace, body });
   const ownInformer = (resource, namespace) => {
     const list = () => call(batch, "listNamespaced" + resource.kind, { namespace });
-    const informer = k8s.makeInformer(kubeConfig, "/apis/batch/v1/namespaces/" + namespace + "/" + resource.resource, list);
-    return { informer, list, resource, scope: { namespace } };
+    return { informer: makeInformer(kubeConfig, "/apis/batch/v1/namespaces/" + namespace + "/" + resource.resource, list) };
   };
   const builtInformer = (resource, namespace) => informerSource(kubeConfig, resource, { namespace });
   const ways = {
@@ -45,7 +44,6 @@ async function main() {
         reconciles += 1;
       },
     });
-    await Promise.all([cronJobs.informer.start?.(), jobs.informer.start?.()]);
     const stop = new AbortController();
     const running = controller.run(stop);
     await until(() => jobs.informer.latestResourceVersion() !== "");
@@ -78,7 +76,7 @@ export async function expectOneJob(
     [clientNode]: format === "mjs" ? "* as k8s" : "k8s",
     [promClient]: "{ Registry }",
     stalewatch: "{ resources }",
-    "stalewatch/client-node": "{ InformerController, informerSource, recordWrite, recordWrites }",
+    "stalewatch/client-node": "{ InformerController, informerSource, makeInformer, recordWrite, recordWrites }",
     "stalewatch/testing": "{ EmbeddedCluster }",
   }).map(([from, names]) =>
     format === "mjs" ? `import ${names} from "${from}";` : `const ${names} = require("${from}");`,

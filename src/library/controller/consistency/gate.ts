@@ -11,7 +11,7 @@ import { type CachedResource, type ControllerCaches, groupResourceOf } from "../
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
 import { missingWritesOf } from "./missing-writes.ts";
-import { countWaits, relistStale } from "./own-cache-state.ts";
+import { relistStale } from "./own-cache-state.ts";
 import {
   ConsistencyStore,
   type DeletionStage,
@@ -99,7 +99,6 @@ export class ConsistencyGate {
       const { group, resource } = cached.resource;
       const labels = { controller, group, resource };
       this.#gated.set(cached.groupResource, { cached, skips: skips.labels(labels), waitSeconds: waits.labels(labels) });
-      countWaits(cached.cache, () => this.#waits.longestMs(cached.groupResource));
       cached.cache.onRewind(() => this.#forgetAll());
     }
   }

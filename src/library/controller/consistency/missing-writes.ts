@@ -1,5 +1,5 @@
 import { type Env, getOrCreate, type MetricDefinition } from "../../base/index.ts";
-import { cacheLabels, CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
+import { cacheLabels, type Informer, type ObservedWatch } from "../../cache/index.ts";
 import {
   compareVersions,
   type DeepReadonly,
@@ -253,16 +253,15 @@ export class MissingWrites {
 }
 
 /**
- * Whether the cache is sure to receive the written object. We can't tell if it has a field selector, if a label
- * selector meets a subresource response without labels (a scale), or if it follows a client-node informer, which may
- * have its own selectors.
+ * Whether the cache is sure to receive the written object. We can't tell if it has a field selector, or if a label
+ * selector meets a subresource response without labels (a scale).
  */
 function isCertainlySelected(
-  { cache, scope, matchesSelector }: CachedResource,
+  { scope, matchesSelector }: CachedResource,
   resource: Resource,
   written: DeepReadonly<ObjectMeta>,
 ): boolean {
-  if (scope.fieldSelector || cache.name.startsWith(CLIENT_NODE_PREFIX)) return false;
+  if (scope.fieldSelector) return false;
   if (scope.namespace && scope.namespace !== written.namespace) return false;
   return !scope.labelSelector || (!resource.subresource && matchesSelector(written.labels));
 }

@@ -11,7 +11,6 @@ import {
 import {
   ADVICE,
   cacheLabels,
-  CLIENT_NODE_PREFIX,
   type Informer,
   type RelistRequest,
   remedyOf,
@@ -67,14 +66,6 @@ export function relistStale(cache: Informer): void {
 }
 
 /**
- * Counts a gate's longest current wait as lag of a client-node cache. Such a cache may have selectors that we don't
- * know, so no write proves its lag, and the wait is the only sign of it.
- */
-export function countWaits(cache: Informer, longestWaitMs: () => number): void {
-  if (cache.name.startsWith(CLIENT_NODE_PREFIX)) byCache.get(cache)?.waits.push(longestWaitMs);
-}
-
-/**
  * Exports and logs a cache's state as its own process sees it, and relists when only a list can repair it.
  *
  * Suppose that the Job watch goes silent while the controller keeps creating Jobs. After 30 s, its missing writes make
@@ -86,8 +77,6 @@ export function countWaits(cache: Informer, longestWaitMs: () => number): void {
  * class only remembers the last stall, the last relist and the last state that it logged.
  */
 export class OwnCacheState {
-  /** One function per gate, which returns its longest current wait. See `countWaits`. */
-  readonly waits: (() => number)[] = [];
   readonly #cache: Informer;
   readonly #source: WatchSource;
   readonly #env: Env;
@@ -133,7 +122,7 @@ export class OwnCacheState {
     const evidence = this.#evidence();
     if (staysMissing(evidence) && !evidence.failure) this.#stalledAt = now;
     const reason: RelistRequest = evidence.isRewound ? "rewind" : "verification";
-    if (!(this.#source.relist?.(reason) ?? this.#cache.relist(reason))) return;
+    if (!this.#source.relist(reason)) return;
     log.warn("Relisting stale cache", {
       resource: resourceName(this.#cache.resource),
       storeVersion: this.#cache.lastStoreSyncResourceVersion(),
@@ -151,7 +140,7 @@ export class OwnCacheState {
       ...(!this.#cache.hasSynced() && { unsyncedMs: now - (this.#startedAt ?? now) }),
       missingMs,
       unchangedMs: Math.max(watches.missingMs ?? 0, writes?.unchangedMs ?? 0),
-      lateMs: Math.max(writes?.lateMs ?? 0, ...this.waits.map((longestWaitMs) => longestWaitMs())),
+      lateMs: writes?.lateMs ?? 0,
       hasStalled: this.#stalledAt > watches.confirmedAt && now - missingMs - this.#stalledAt <= holdsMs,
     };
   }
@@ -199,10 +188,9 @@ export class OwnCacheState {
     const { failure, missingMs, deadWatches, unsyncedMs } = evidence;
     const signs = [this.#report(evidence), failure, missingMs, deadWatches, unsyncedMs];
     this.#evaluateLater(signs.some(Boolean) ? EVALUATE_EVERY_MS : LAG_BUDGET_MS);
-    if (this.#cache.pendingWrites.review(evidence.verifiedAt)) this.#source.auditSoon?.();
+    if (this.#cache.pendingWrites.review(evidence.verifiedAt)) this.#source.auditSoon();
     // A relist can't help while requests fail. The watch loses nothing, and resumes once the cause is fixed.
-    const canHelp = this.#source.relist !== undefined && !evidence.failure;
-    if (canHelp && (evidence.isRewound || evidence.hasLostEvents || staysMissing(evidence))) this.relist();
+    if (!evidence.failure && (evidence.isRewound || evidence.hasLostEvents || staysMissing(evidence))) this.relist();
   }
 
   /** Returns the state, and logs it if it has changed. */

@@ -115,12 +115,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /**
    * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Calls `onUncertain` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
+   * failure status. Such a client ignores the signal, so its writes
    * are also recorded after an abort.
    */
   async record(
     { verb, resource, ref, body, subresource }: ForeignWrite,
-    onUncertain: () => void,
     send: () => Promise<KubeObject | undefined>,
   ): Promise<void> {
     const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
@@ -136,18 +135,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       });
     } catch (error) {
       if (isNotFound(error) && uid !== undefined) deleted("gone");
-      if (!isRejection(error) || verb === "deletecollection") onUncertain();
       throw error;
     }
-    if (uid !== undefined) deleted("terminating");
-    else if (verb === "delete" && !stored) {
-      // The cache did not have the object yet, and may still add it.
-      onUncertain();
-      deleted("terminating");
-    } else if (verb === "deletecollection") {
-      onUncertain();
-      this.#lostResponse(resource);
-    }
+    // Without a UID, the cache didn't have the object yet, and may still add it.
+    if (uid !== undefined || (verb === "delete" && !stored)) deleted("terminating");
+    else if (verb === "deletecollection") this.#lostResponse(resource);
   }
 
   async create<O extends KubeObject>(

@@ -16,6 +16,9 @@ export interface CurrentCredentials {
   readonly fingerprint: string;
 }
 
+/** What a transport needs from `Credentials`. */
+export type CredentialSource = Pick<Credentials, "current" | "reject" | "close">;
+
 /** client-go rereads token files at this interval. We reread the CA and client certificates too. */
 const REFRESH_MS = 60_000;
 /** Limits how often a credential plugin runs if the API server rejects every request, or if its credential has already expired. */
@@ -150,7 +153,7 @@ function impersonation({ impersonateUser, impersonateUid, impersonateGroups, imp
   return headers;
 }
 
-function fingerprintOf(tls: TlsOptions): string {
+export function fingerprintOf(tls: TlsOptions): string {
   const hash = createHash("sha256");
   for (const [name, value] of Object.entries(tls)) {
     hash.update(`${name}\0`).update(value instanceof Buffer ? value : String(value));

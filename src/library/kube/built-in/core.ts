@@ -18,6 +18,16 @@ export interface ServiceAccount extends Open {
   imagePullSecrets?: { name?: string }[];
 }
 
+export interface Secret {
+  metadata: ObjectMeta;
+  type?: string;
+  /** The values are in base64. */
+  data?: Record<string, string>;
+  /** Plain values, which only a write can have. */
+  stringData?: Record<string, string>;
+  immutable?: boolean;
+}
+
 export interface Namespace {
   metadata: ObjectMeta;
   spec: { finalizers?: string[] };

@@ -1,6 +1,6 @@
 import type { DeepReadonly, KubeObject, ObjectMeta } from "../objects.ts";
 import type { Resource } from "../resource.ts";
-import type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./core.ts";
+import type { Namespace, Node, PersistentVolumeClaim, Secret, Service, ServiceAccount } from "./core.ts";
 import { type CronJob, cronJobShape } from "./cronjob.ts";
 import { type Event, eventShape } from "./event.ts";
 import { type Job, jobShape } from "./job.ts";
@@ -44,6 +44,7 @@ export const resources: {
   readonly replicaSets: Resource<ReplicaSet>;
   readonly services: Resource<Service>;
   readonly serviceAccounts: Resource<ServiceAccount>;
+  readonly secrets: Resource<Secret>;
   readonly persistentVolumeClaims: Resource<PersistentVolumeClaim>;
   readonly namespaces: Resource<Namespace>;
   readonly nodes: Resource<Node>;
@@ -63,6 +64,7 @@ export const resources: {
   replicaSets: full("apps", "ReplicaSet"),
   services: full("", "Service"),
   serviceAccounts: full("", "ServiceAccount"),
+  secrets: full("", "Secret"),
   persistentVolumeClaims: full("", "PersistentVolumeClaim"),
   namespaces: full("", "Namespace", { namespaced: false }),
   nodes: full("", "Node", { namespaced: false }),

@@ -9,7 +9,7 @@ import {
   unlessAborted,
 } from "../../base/index.ts";
 import { ConnectionCheck, PROMPT_MS } from "./connection-check.ts";
-import type { Credentials } from "../auth/credentials.ts";
+import type { CredentialSource } from "../auth/credentials.ts";
 import { requestError } from "../errors.ts";
 import { traceUrl } from "../request-span.ts";
 import { gunzipped } from "./response-body.ts";
@@ -32,7 +32,7 @@ interface TransportOptions {
   readonly proxy: URL | undefined;
   /** Whether to ask for responses in gzip. */
   readonly compression: boolean;
-  readonly credentials: Credentials;
+  readonly credentials: CredentialSource;
   readonly clock: Clock;
 }
 
@@ -50,7 +50,7 @@ export class UndiciTransport implements Transport {
   readonly #server: URL;
   readonly #proxy: URL | undefined;
   readonly #compression: boolean;
-  readonly #credentials: Credentials;
+  readonly #credentials: CredentialSource;
   readonly #clock: Clock;
   readonly #check: ConnectionCheck;
   /** By pool, or by the name of a connection. */

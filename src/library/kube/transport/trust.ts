@@ -8,14 +8,22 @@ export interface TlsOptions {
   ca?: string | Buffer;
   cert?: string | Buffer;
   key?: string | Buffer;
+  pfx?: string | Buffer;
+  passphrase?: string;
   servername?: string;
   rejectUnauthorized?: boolean;
 }
 
 /** Returns the options of a TLS connection. As in Go, any trusted certificate ends a chain, also an intermediate one. Throws for a bad key. */
-export function secureOptions({ ca, cert, key, ...others }: TlsOptions, alsoSystem = false): ConnectionOptions {
+export function secureOptions(
+  { ca, cert, key, pfx, passphrase, ...others }: TlsOptions,
+  alsoSystem = false,
+): ConnectionOptions {
   const trusted = [...(ca ? [ca] : []), ...(!ca || alsoSystem ? systemAuthorities() : [])];
-  return { ...others, secureContext: createSecureContext({ ca: trusted, cert, key, allowPartialTrustChain: true }) };
+  return {
+    ...others,
+    secureContext: createSecureContext({ ca: trusted, cert, key, pfx, passphrase, allowPartialTrustChain: true }),
+  };
 }
 
 /** The CAs of Node, of the operating system, and in SSL_CERT_FILE and SSL_CERT_DIR. */

@@ -37,11 +37,11 @@ export async function readJsonPage<T extends KubeObject>(
 const MIN_EVENT_BYTES = '{"type":"ADDED"'.length;
 
 /** Opens a frame of a watch. Salvages what it can from an invalid one. */
-export function openJsonEvent(frame: Span): RawEvent {
+export function openJsonEvent(frame: Span, parseText?: (text: string) => unknown): RawEvent {
   if (frame.end - frame.start < MIN_EVENT_BYTES)
     return { type: undefined, object: undefined, why: "not a watch event" };
   try {
-    const event = parse(frame);
+    const event = parse(frame, parseText);
     if (!isRecord(event)) throw new DecodeError("not a watch event");
     return { type: event["type"], object: { json: event["object"] } };
   } catch (thrown) {
@@ -55,10 +55,10 @@ export function openJsonEvent(frame: Span): RawEvent {
 const MAX_PARSED_VALUE: number = 8 * 2 ** 20;
 
 /** Throws `DecodeError`. */
-function parse({ bytes, start, end }: Span): unknown {
+function parse({ bytes, start, end }: Span, parseText: (text: string) => unknown = JSON.parse): unknown {
   if (end - start > MAX_PARSED_VALUE) throw new DecodeError(`too large: ${end - start} bytes of JSON`);
   try {
-    return JSON.parse(bytes.toString("utf8", start, end));
+    return parseText(bytes.toString("utf8", start, end));
   } catch {
     // The parser's message quotes the text, which may be that of a Secret.
     throw new DecodeError(`invalid JSON (${end - start} bytes)`);

@@ -1,4 +1,5 @@
-// The controller of the twin-watches suite, with a Manager or with client-node alone. tools/real-components/cmd/widget-operator has it in Go.
+// The controller of the twin-watches suite, with a Manager, with client-node alone, or with client-node and our informer.
+// tools/real-components/cmd/widget-operator has it in Go.
 //
 // - It prints each change of a Widget that it receives.
 // - Within 5 s of each SIGUSR2, it creates a child for the current round, unless its cache has one. Every third signal starts a new round.
@@ -135,12 +136,23 @@ async function runAlone(): Promise<void> {
     }
   }
 
+  const ours = mode === "informer" ? await import("../../../../src/client-node.ts") : undefined;
+  const registry = ours && (await import("prom-client")).register;
+  const ourInformer = (path: string, list: () => Promise<{ items: KubernetesObject[] }>) => {
+    const informer = ours?.makeInformer(kubeConfig, path, list, undefined, { registry, auditEvery });
+    informer?.on("change", ({ metadata }) => [roundOf(metadata), roundOf(metadata)]);
+    return informer;
+  };
   const follow = (path: string, list: ConstructorParameters<typeof ListWatch<KubernetesObject>>[2]) => {
-    const informer = new ListWatch(path, new IndexingWatch(kubeConfig), list, false);
+    const informer = ourInformer(path, list) ?? new ListWatch(path, new IndexingWatch(kubeConfig), list, false);
     informer.on("error", () => setTimeout(() => void informer.start().catch(console.error), 5_000));
     return informer;
   };
-  createServer((_, response) => response.end("up 1\n")).listen(Number(metrics.split(":")[1]), "127.0.0.1");
+  const page = (): Promise<string> => registry?.metrics() ?? Promise.resolve("up 1\n");
+  createServer((_, response) => void page().then((text) => response.end(text))).listen(
+    Number(metrics.split(":")[1]),
+    "127.0.0.1",
+  );
   const listSecrets = () => kubeConfig.makeApiClient(CoreV1Api).listNamespacedSecret({ namespace: secrets });
   if (secrets) await follow(`/api/v1/namespaces/${secrets}/secrets`, listSecrets).start();
   const widgets = follow(`/apis/${group}/v1/namespaces/${namespace}/widgets`, () =>

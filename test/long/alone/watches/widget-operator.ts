@@ -1,4 +1,5 @@
-// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter.
+// The twin of tools/real-components/cmd/widget-operator, as a Manager, as an InformerController, or with only event handlers on
+// our informer or on that of client-node.
 import { createServer } from "node:http";
 import { parseArgs } from "node:util";
 import {
@@ -65,21 +66,12 @@ async function runManager(): Promise<void> {
 async function runAdapter(): Promise<void> {
   const { CoreV1Api, CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
   const { register: registry } = await import("prom-client");
-  const { InformerController, informerSource } = await import("../../../../src/client-node.ts");
+  const ours = await import("../../../../src/client-node.ts");
   const kubeConfig = new KubeConfig();
   kubeConfig.loadFromDefault();
   const api = kubeConfig.makeApiClient(CustomObjectsApi);
   const list = () => api.listNamespacedCustomObject({ group, version: "v1", namespace, plural: "widgets" });
-  const informer = makeInformer(kubeConfig, `/apis/${group}/v1/namespaces/${namespace}/widgets`, list);
-  const controller = new InformerController("widget", {
-    for: mode === "source" ? informerSource(kubeConfig, widgets, scope) : { resource: widgets, informer, list, scope },
-    registry,
-    auditEvery,
-    reconcile: ({ object }) => console.log("reconciled", object.metadata?.name),
-  });
-  const start = (): void => void informer.start().catch(console.error);
-  informer.on("error", () => setTimeout(start, 5_000));
-  if (mode === "informer") start();
+  const path = `/apis/${group}/v1/namespaces/${namespace}/widgets`;
   const core = kubeConfig.makeApiClient(CoreV1Api);
   for (const one of idleNamespaces) {
     const listIdle = () => core.listNamespacedConfigMap({ namespace: one });
@@ -91,9 +83,24 @@ async function runAdapter(): Promise<void> {
     await makeInformer(kubeConfig, "/api/v1/pods", listPods, undefined, ofNode.fieldSelector).start();
     await makeInformer(kubeConfig, "/api/v1/configmaps", listMaps, withLabel.labelSelector).start();
   }
-  const server = createServer((_, response) => void registry.metrics().then((page) => response.end(page)));
+  const server = createServer((_, response) => void registry.metrics().then((page) => response.end(`${page}\n`)));
   server.listen(Number(metrics.split(":")[1]), "127.0.0.1");
-  await controller.run();
+  if (mode === "source") {
+    return new ours.InformerController("widget", {
+      for: ours.informerSource(kubeConfig, widgets, scope),
+      registry,
+      auditEvery,
+      reconcile: ({ object }) => console.log("reconciled", object.metadata?.name),
+    }).run();
+  }
+  const informer =
+    mode === "informer"
+      ? ours.makeInformer(kubeConfig, path, list, undefined, { registry, auditEvery })
+      : makeInformer(kubeConfig, path, list);
+  informer.on("add", ({ metadata }) => console.log("reconciled", metadata?.name));
+  informer.on("update", ({ metadata }) => console.log("reconciled", metadata?.name));
+  informer.on("error", () => setTimeout(() => void informer.start().catch(console.error), 5_000));
+  await informer.start();
 }
 
 await (mode === "manager" ? runManager() : runAdapter());

@@ -1,0 +1,273 @@
+import type { V1Job } from "@kubernetes/client-node";
+import * as fc from "fast-check";
+import { Registry } from "prom-client";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type ClientNodeInformer, type ListFunction, makeInformer } from "../../../src/client-node.ts";
+import { resources } from "../../../src/index.ts";
+import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
+import { parseWatchPath } from "../../../src/library/client-node/watch-path.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { trials } from "../../trials.ts";
+import { batchOf, informerOf, plainInformerOf } from "./application.ts";
+
+const JOBS = "/apis/batch/v1/jobs";
+const spec = { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } } };
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const advance = (seconds: number): Promise<void> => cluster.settle({ advance: seconds * 1_000 });
+const listJobs = () => batchOf(cluster, false).listJobForAllNamespaces();
+const create = (name: string, namespace = "shop"): unknown =>
+  cluster.objects.create(resources.jobs, { metadata: { name, namespace }, spec });
+const remove = (name: string, namespace = "shop"): unknown =>
+  cluster.objects.delete(resources.jobs, { name, namespace }, { propagationPolicy: "Background" });
+const change = (name: string, namespace = "shop"): unknown =>
+  cluster.objects.patch(
+    resources.jobs,
+    { name, namespace },
+    { metadata: { labels: { at: cluster.currentVersion() } } },
+  );
+
+function program(list: ListFunction<V1Job> = listJobs, path = JOBS) {
+  const state = { lists: 0, events: [] as string[], errors: [] as unknown[], logged: [] as string[] };
+  const note = (message: string, fields?: LogFields): void =>
+    void state.logged.push(`${message} ${JSON.stringify(fields)}`);
+  const registry = new Registry();
+  const env = { clock: cluster.clock, log: { ...noopLog, warn: note, error: note } };
+  const myList: ListFunction<V1Job> = () => ((state.lists += 1), list());
+  const informer: ClientNodeInformer<V1Job> = informerOf(cluster, path, myList, { registry, env, program: "shop" });
+  for (const verb of ["add", "update", "delete"] as const)
+    informer.on(verb, ({ metadata }) => state.events.push(`${verb} ${metadata?.name}`));
+  informer.on("error", (error) => state.errors.push(error));
+  return Object.assign(state, {
+    informer,
+    registry,
+    start: () => Promise.all([informer.start(), advance(1)]),
+    [Symbol.asyncDispose]: () => informer.stop().then(() => advance(1)),
+  });
+}
+
+/** Notes every event with its object, and what the cache has under that name at that moment. */
+function recorded(informer: ClientNodeInformer<V1Job>): unknown[] {
+  const calls: unknown[] = [];
+  for (const verb of ["add", "update", "delete", "change"] as const) {
+    informer.on(verb, (object) => {
+      const cached = informer.get(object.metadata?.name ?? "", object.metadata?.namespace);
+      calls.push({ verb, object, isCached: cached === object });
+    });
+  }
+  for (const verb of ["connect", "error"] as const) informer.on(verb, (error) => calls.push({ verb, error }));
+  return calls;
+}
+
+const play = async (steps: readonly [[string, string], boolean, number][]): Promise<void> => {
+  for (const [[name, namespace], deletes, seconds] of steps) {
+    const exists = cluster.objects.get(resources.jobs, { name, namespace });
+    (exists ? (deletes ? remove : change) : create)(name, namespace);
+    if (seconds > 0) await advance(seconds);
+  }
+};
+
+it("with a healthy watch, handlers see the same events and objects as with client-node's informer", async () => {
+  const key = fc.tuple(fc.constantFrom("a", "b", "c"), fc.constantFrom("shop", "bank"));
+  const step = fc.tuple(key, fc.boolean(), fc.nat(2));
+  const stories = fc.record({ before: fc.array(step, { maxLength: 6 }), after: fc.array(step, { maxLength: 20 }) });
+  const property = fc.property(stories, async ({ before, after }) => {
+    await play(before);
+    await using ours = program();
+    const theirs = plainInformerOf(cluster, JOBS, listJobs);
+    const [ourCalls, theirCalls] = [recorded(ours.informer), recorded(theirs)];
+    await Promise.all([theirs.start(), ours.start()]);
+    await play(after);
+    await advance(1);
+    // This also compares classes: listed objects are models with Dates, and watched ones plain JSON.
+    expect(ourCalls).toStrictEqual(theirCalls);
+    for (const namespace of [undefined, "", "shop", "none"])
+      expect(ours.informer.list(namespace)).toStrictEqual(theirs.list(namespace));
+    await theirs.stop();
+  });
+  await fc.assert(property, { seed: 1, numRuns: trials({ quick: 25, full: 300 }), endOnFailure: true });
+});
+
+describe("an informer", () => {
+  it("exports its version, size and state under the program's name, until it stops", async () => {
+    create("a");
+    await using app = program();
+    await app.start();
+    const labels = 'name="shop",group="batch",version="v1",resource="jobs"';
+    const page = await app.registry.metrics();
+    expect(page).toContain(`\nstore_resource_version{${labels}} ${app.informer.latestResourceVersion()}\n`);
+    expect(page).toContain(`\nstalewatch_cache_objects{${labels}} 1\n`);
+    expect(page).toContain(`\nstalewatch_own_cache_state{${labels},state="ok"} 1\n`);
+    expect(page).toContain('\nstalewatch_program_info{program="shop"} 1\n');
+    expect(page).not.toContain("workqueue");
+    await app[Symbol.asyncDispose]();
+    expect(await app.registry.metrics()).not.toContain(labels);
+  });
+
+  it("reports an object that was recreated during a gap as a delete and an add", async () => {
+    create("a");
+    await using app = program();
+    await app.start();
+    cluster.faults.dropNext(resources.jobs, 2);
+    remove("a");
+    create("a");
+    cluster.faults.expire(resources.jobs);
+    await advance(5);
+    expect([app.events, app.errors]).toEqual([["add a", "delete a", "add a"], []]);
+  });
+
+  it("delivers a deletion that its watch has lost", async () => {
+    for (const name of "ab") create(name);
+    await using app = program();
+    await app.start();
+    cluster.faults.dropNext(resources.jobs, 1);
+    remove("a");
+    change("b");
+    await advance(780);
+    expect(app.events.slice(2)).toEqual(["update b", "delete a"]);
+  });
+
+  it("isn't confused by a handler that changes its objects", async () => {
+    create("a");
+    await using app = program();
+    app.informer.on("add", ({ metadata }) => Object.assign(metadata ?? {}, { namespace: "b", resourceVersion: "" }));
+    await app.start();
+    await advance(900);
+    cluster.faults.expire(resources.jobs);
+    await advance(5);
+    expect([app.events, app.logged]).toEqual([["add a"], []]);
+  });
+
+  it("logs a handler that throws, and calls the others", async () => {
+    await using app = program();
+    app.informer.on("change", () => JSON.parse("{"));
+    // oxlint-disable-next-line typescript/no-misused-promises -- Applications do this.
+    app.informer.on("add", () => Promise.reject(new Error("later")));
+    const calls = recorded(app.informer);
+    await app.start();
+    create("a");
+    await advance(1);
+    expect([calls.length, app.logged.length]).toEqual([3, 2]);
+  });
+
+  it("continues after stop and start with what has changed, and without a list", async () => {
+    for (const name of "abc") create(name);
+    await using app = program();
+    await app.start();
+    await app.informer.stop();
+    await advance(1);
+    remove("a");
+    change("b");
+    await advance(60);
+    expect([app.events.length, app.informer.list().length]).toEqual([3, 3]);
+    await app.start();
+    expect([app.events.slice(3), app.lists]).toEqual([["delete a", "update b"], 1]);
+  });
+
+  it("gives handlers the list function's own error, and a watch's statusCode", async () => {
+    await using app = program();
+    const fault = cluster.faults.failRequests({ match: { verb: "list" }, status: 403 });
+    await app.start();
+    await advance(100);
+    expect(app.errors[0]).toMatchObject({ code: 403, body: expect.any(String) });
+    expect(await app.registry.metrics()).toContain('state="never_synced",reason="forbidden"} 1');
+    fault.stop();
+    cluster.faults.failRequests({ match: { verb: "watch" }, status: 500, times: 1 });
+    create("a");
+    await advance(60);
+    expect([app.errors.at(-1), app.events]).toMatchObject([{ statusCode: 500 }, ["add a"]]);
+  });
+
+  it.each<[string, (informer: ClientNodeInformer<V1Job>) => unknown]>([
+    ["does nothing", () => {}],
+    ["starts it at once", (informer) => informer.start()],
+    ["starts it later", (informer) => cluster.clock.setTimer(() => void informer.start(), 5_000)],
+    ["stops and starts it", (informer) => informer.stop().then(() => informer.start())],
+    [
+      "stops it, and starts it later",
+      (informer) => informer.stop().then(() => cluster.clock.setTimer(() => void informer.start(), 5_000)),
+    ],
+  ])("delivers each change once after an outage, if its error handler %s", async (_, restart) => {
+    create("a");
+    await using app = program();
+    app.informer.on("error", () => void restart(app.informer));
+    await app.start();
+    cluster.faults.unreachable(true);
+    create("b");
+    await advance(60);
+    cluster.faults.unreachable(false);
+    await advance(30);
+    change("a");
+    await advance(1);
+    expect([app.events, app.lists]).toEqual([["add a", "add b", "update a"], 1]);
+    expect(app.errors.length).toSatisfy((count: number) => count > 0 && count < 15);
+  });
+});
+
+const listShop = () => batchOf(cluster, false).listNamespacedJob({ namespace: "shop" });
+
+describe("a list function", () => {
+  it.each<[string, ListFunction<V1Job>, string]>([
+    [JOBS, () => batchOf(cluster).listCronJobForAllNamespaces() as never, "a CronJobList of batch/v1"],
+    ["/apis/batch/v1/job", listJobs, "a JobList of batch/v1"],
+    ["/api/v1/jobs", listJobs, "a JobList of batch/v1"],
+    [JOBS, () => Promise.resolve(undefined as never), "no items"],
+  ])("that doesn't match %s is an error that names both (%#)", async (path, list, returned) => {
+    await using app = program(list, path);
+    await expect(app.start()).rejects.toThrow(`watches ${path}, but its list function (myList) returns ${returned}`);
+    await advance(1);
+    expect([app.events, app.lists]).toEqual([[], 1]);
+  });
+
+  it.each<[string, ListFunction<V1Job>, RegExp[]]>([
+    ["omits a namespace", listShop, [/omits objects.*v1\/jobs.*myList.*bank\/b/]],
+    ["returns only a page", () => batchOf(cluster).listJobForAllNamespaces({ limit: 1 }), []],
+    ["returns no version", async () => ({ items: (await listJobs()).items }), []],
+    ["returns its list as body", async () => ({ body: await listJobs() }), []],
+    ["never returns", () => new Promise(() => {}), []],
+  ])("that %s still fills the cache", async (_, list, logged) => {
+    create("a");
+    create("b", "bank");
+    await using app = program(list);
+    await Promise.all([app.informer.start(), advance(900)]);
+    expect(app.events.toSorted()).toEqual(["add a", "add b"]);
+    expect(app.logged).toEqual(logged.map((pattern) => expect.stringMatching(pattern)));
+  });
+
+  it("that returns more than the path is logged", async () => {
+    create("b", "bank");
+    await using app = program(listJobs, "/apis/batch/v1/namespaces/shop/jobs");
+    await app.start();
+    expect(app.logged).toEqual([expect.stringMatching(/outside the watched path.*shop\/jobs.*myList.*bank\/b/)]);
+  });
+});
+
+it.each([
+  ["/api/v1/namespaces", undefined, { group: "", resource: "namespaces", scope: {} }],
+  ["/api/v1/namespaces/shop/pods/", "a=b", { resource: "pods", scope: { namespace: "shop", labelSelector: "a=b" } }],
+  ["/apis/a.io/v1beta1/mice?labelSelector=a%3Db", undefined, { group: "a.io", scope: { labelSelector: "a=b" } }],
+  ["/api/v1/pods?watch=1&fieldSelector=spec.nodeName=a", "", { scope: { fieldSelector: "spec.nodeName=a" } }],
+  [
+    "/api/v1/watch/namespaces/shop/pods/a",
+    undefined,
+    { scope: { namespace: "shop", fieldSelector: "metadata.name=a" } },
+  ],
+])("the path %s is understood", (path, labelSelector, parsed) => {
+  expect(parseWatchPath(path, labelSelector)).toMatchObject(parsed);
+});
+
+it.each([
+  [["/api/v1/namespaces/shop/pods/a", listJobs], "not the path of a list"],
+  [["/apis/v1/pods", listJobs], "not the path of a list"],
+  [[JOBS, Promise.resolve()], "invalid arguments"],
+  [[JOBS, listJobs, { registry: {} }], "undefined for no selector"],
+  [[JOBS, listJobs, undefined, { register: {} }], "register"],
+])("makeInformer rejects bad arguments (%#)", (rest, message) => {
+  const kubeConfig = { getCurrentCluster: () => null };
+  expect(() => makeInformer(kubeConfig, ...(rest as [string, typeof listJobs]))).toThrow(message);
+});
