@@ -11,6 +11,7 @@ import { type Benchmark, type Comparison, type OtherVersion, RELEASE } from "./b
 import { clusterLimits } from "./cluster-limits.ts";
 import { goInformer } from "./go-informer.ts";
 import { folderUntilExit } from "./load/built-sidecar.ts";
+import { nodeInformer } from "./node-informer.ts";
 import { ownWrites } from "./own-writes.ts";
 import { prometheusCost } from "./prometheus-cost.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
@@ -21,6 +22,7 @@ const benchmarks: readonly Benchmark[] = [
   reconcileTelemetry,
   ownWrites,
   goInformer,
+  nodeInformer,
   sidecarLoad,
   sidecarLoadFifth,
   clusterLimits,
