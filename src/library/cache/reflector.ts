@@ -21,7 +21,7 @@ import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 import { isSelectorRejected, isWatchListRefused, isWatchUnsupported, WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
-import { usualTimeoutSeconds, WatchRenewals } from "./watch-renewals.ts";
+import { type TrialDelay, usualTimeoutSeconds, WatchRenewals } from "./watch-renewals.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
@@ -44,6 +44,7 @@ export interface ReflectorOptions<T extends KubeObject>
   readonly usesWatchList?: boolean;
   /** Returns the newest version that this process has written and the sink may lack, or "". */
   readonly writtenVersion?: () => string;
+  readonly trialDelay?: TrialDelay | undefined;
 }
 
 /** What is known about a watch when it ends. */
@@ -131,7 +132,7 @@ export class Reflector<T extends KubeObject> {
   /** Renews quiet watches, audits the sink unless `auditEveryMs` is 0, and collects evidence that it's stale. */
   supervise(contents: () => Contents, auditEveryMs: number): WatchSource {
     const cache = { ...this.#options, contents };
-    const renewals = new WatchRenewals(cache, this.#failures, new Audit(cache, auditEveryMs));
+    const renewals = new WatchRenewals(cache, this.#failures, new Audit(cache, auditEveryMs), cache.trialDelay);
     this.#renewals = renewals;
     return {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),

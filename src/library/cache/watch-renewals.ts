@@ -25,13 +25,15 @@ import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 import type { WatchFailures } from "./watch-failures.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
 
-/**
- * A trial starts after this long without a new version, or after the last trial. That's about how long a frozen watch
- * can hide a change, and as long as client-node 2 lets a watch be silent.
- */
-const TRIAL_AFTER_MS = 30_000;
-/** Up to this much is added per cache, so that caches that start together don't send their trials together. */
-const JITTER_MS = 5_000;
+/** A trial starts after this long without a new version, or after the last trial. That's about how long a frozen watch can hide a change. */
+export interface TrialDelay {
+  readonly ms: number;
+  /** Up to this much is added per cache, so that caches that start together don't send their trials together. */
+  readonly jitterMs: number;
+}
+
+/** client-node 2 lets a watch be silent for 30 s. A shorter delay would make idle caches send more requests than it does. */
+const TRIAL_DELAY: TrialDelay = { ms: 30_000, jitterMs: 5_000 };
 /** A cache counts as quiet after this long without a new version. Bookmarks usually arrive once a minute. */
 const QUIET_MS = 70_000;
 const QUIET_JITTER_MS = 20_000;
@@ -103,6 +105,7 @@ export class WatchRenewals<T extends KubeObject> {
   readonly #cache: AuditedCache<T>;
   readonly #failures: WatchFailures;
   readonly #audit: Audit;
+  readonly #trialDelay: TrialDelay;
   readonly #counters: ReturnType<typeof renewalCounters>;
   #timers: { readonly trial: IdleTimer; readonly quiet: IdleTimer } | undefined;
   #watch: Watch<T> | undefined;
@@ -129,7 +132,8 @@ export class WatchRenewals<T extends KubeObject> {
    */
   #endsWatches = false;
 
-  constructor(cache: AuditedCache<T>, failures: WatchFailures, audit: Audit) {
+  constructor(cache: AuditedCache<T>, failures: WatchFailures, audit: Audit, trialDelay: TrialDelay = TRIAL_DELAY) {
+    this.#trialDelay = trialDelay;
     this.#cache = cache;
     this.#failures = failures;
     this.#audit = audit;
@@ -215,8 +219,9 @@ export class WatchRenewals<T extends KubeObject> {
     const { clock, random } = this.#cache.env;
     const spread = random();
     this.#audit.start(spread);
+    const { ms, jitterMs } = this.#trialDelay;
     return {
-      trial: new IdleTimer(clock, TRIAL_AFTER_MS + Math.floor(spread * JITTER_MS), () => void this.#renew()),
+      trial: new IdleTimer(clock, ms + Math.floor(spread * jitterMs), () => void this.#renew()),
       quiet: new IdleTimer(clock, QUIET_MS + Math.floor(spread * QUIET_JITTER_MS), () => {
         if (this.#watch?.request) void this.#audit.checkQuiet();
       }),

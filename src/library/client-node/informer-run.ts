@@ -48,6 +48,12 @@ export interface InformerRunOptions extends InformerTarget, Pick<MakeInformerOpt
 /** A watch gets this long to reach a version that a reconcile waits for, as in a new leader's catch-up. */
 const RELIST_AFTER_MS = 500;
 
+/**
+ * client-node 2 replaces a frozen watch after 30 s, and its replacement must not be slower. A trial that finds a missed
+ * change takes over after one more second.
+ */
+const TRIAL_DELAY = { ms: 28_000, jitterMs: 1_000 };
+
 /** The running caches of each registry, whose names must differ. */
 const running: WeakMap<Meter, Set<Informer>> = new WeakMap();
 
@@ -120,7 +126,7 @@ export class InformerRun {
   }
 
   #createCache(client: KubeClient, name: string): Informer {
-    const { resource, scope, env, auditEvery } = this.#options;
+    const { resource, scope, list, env, auditEvery } = this.#options;
     const cache = new RelistingInformer(
       {
         client,
@@ -128,6 +134,7 @@ export class InformerRun {
         scope,
         name,
         env,
+        trialDelay: list && TRIAL_DELAY,
         list: (signal) => this.#list(client, signal),
         connection: { opened: () => this.#opened(), interrupted: (thrown) => this.#interrupted(thrown) },
       },

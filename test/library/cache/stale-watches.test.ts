@@ -72,7 +72,7 @@ describe.each(["Manager", "informerSource", "makeInformer"] as const)("a cache o
   });
 });
 
-describe.each(["Manager", "informerSource", "makeInformer"] as const)("the reflector of %s", (kind) => {
+describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (kind) => {
   it.each([0, 10, 23, 38, 50, 75, 130, 200])(
     "receives a change within 35 s if it comes %i s after the watch froze",
     async (seconds) => {

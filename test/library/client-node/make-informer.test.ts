@@ -121,6 +121,20 @@ describe("an informer", () => {
     expect([app.events, app.errors]).toEqual([["add a", "delete a", "add a"], []]);
   });
 
+  it.each([0, 20, 50, 100])(
+    "gets a change within client-node's 30 s if its watch froze %i s before",
+    async (seconds) => {
+      await using app = program();
+      await app.start();
+      cluster.faults.withholdBookmarks(resources.jobs);
+      cluster.faults.halfOpen();
+      await advance(seconds);
+      create("a");
+      await advance(29);
+      expect([app.events, app.errors, app.lists]).toEqual([["add a"], [], 1]);
+    },
+  );
+
   it("delivers a deletion that its watch has lost", async () => {
     for (const name of "ab") create(name);
     await using app = program();
