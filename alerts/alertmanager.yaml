@@ -70,7 +70,6 @@ inhibit_rules:
       - alertname="StalewatchControllerNotAnswering"
       - program_id=~".+"
       - severity="critical"
-      - controller!~".+"
     target_matchers:
       - alertname=~"Stalewatch(CacheLagging|WatchLagging|WatchFailing|StaleSkips|WorkerHung|QueueNotDraining)"
       - severity="warning"
@@ -78,7 +77,17 @@ inhibit_rules:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(ControllerStopped|ControllerNotAnswering)"
+      - alertname=~"Stalewatch(ControllerDown|ControllerNotAnswering)"
+      - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname="StalewatchControllerGone"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
       - program_id=~".+"
       - severity="critical"
     target_matchers:

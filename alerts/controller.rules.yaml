@@ -4,79 +4,45 @@
 groups:
   - name: stalewatch.programs
     rules:
-      # The processes that run controllers, with the time as their value, and the targets that are down, with 0.
-      # The workload comes from the pod's name. "name" is the exported name, or else the workload, or else the
-      # scrape job.
-      - record: instance:stalewatch_internal_process:time
+      # The program of each process that runs controllers, and of each target that is down. program_id is the
+      # namespace and the workload, which comes from the pod's name. Without a pod, it's the Service, the exported
+      # name or the job. program is the name that a Stalewatch library exports, or else the same as in the id.
+      # topk keeps one series per process.
+      - record: instance:stalewatch_internal_program:info
         expr: |-
-          label_replace(label_replace(label_replace(label_replace(
-            time() * (
-              label_replace(
-                group by (cluster, namespace, job, instance, pod, program) (label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")),
-                "exported", "$1", "program", "(.+)")
-              or label_replace(group by (cluster, namespace, job, instance, pod) (
-                controller_runtime_max_concurrent_reconciles
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(
+            topk by (cluster, namespace, job, instance) (1,
+              2 * group by (cluster, namespace, job, instance, service, pod, exported) (label_replace(label_replace(
+                stalewatch_program_info
+                or last_over_time(stalewatch_program_info[1h]) and on (cluster, namespace, job, instance, pod) up == 0,
+                "exported", "$1", "program", "(.*)"),
+                "exported", "$1", "exported_program", "(.+)"))
+              or group by (cluster, namespace, job, instance, service, pod) (
+                leader_election_master_status
+                or controller_runtime_max_concurrent_reconciles
                 or controller_runtime_reconcile_total
-                or leader_election_master_status
                 or workqueue_depth
                 or workqueue_adds_total
                 or workqueue_longest_running_processor_seconds
-                or controller_runtime_client_consistency_wait_duration_seconds_count
                 or stalewatch_own_cache_state
-                or stalewatch_longest_stale_sync_wait_seconds
-                or stalewatch_reconciles_total
-                or stalewatch_list_failures_total
-                or stalewatch_watch_restarts_total
-                or stalewatch_relists_total
-              ), "program", "$1", "job", "(.*)")
-                unless on (cluster, namespace, job, instance) stalewatch_program_info
-            )
-            or max by (cluster, namespace, job, instance, pod) (up == 0),
-            "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})|.*"),
-            "name", "$1", "program", "(.+)"),
-            "name", "$1", "workload", "(.+)"),
-            "name", "$1", "exported", "(.+)")
-      # The scrape jobs that cover several workloads with controllers. The rule keeps its own last value, so that
-      # a program isn't renamed when its neighbor is gone. A job is forgotten after a day without any such
-      # workload.
-      - record: job:stalewatch_internal_shared:group
-        expr: |-
-          group by (cluster, namespace, job) (
-            count by (cluster, namespace, job) (group by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""} > 0)) > 1
-            or last_over_time(job:stalewatch_internal_shared:group[1d])
-              and on (cluster, namespace, job) instance:stalewatch_internal_process:time
-          )
-      # The program that each process belongs to: the name that it exports, or its workload in a shared job, or
-      # else its job. program_id always prefers the workload to the job, so two jobs that scrape one pod agree on
-      # it. A process is forgotten when its scrape target is removed, or when its metrics have been missing for 5
-      # minutes.
-      - record: instance:stalewatch_internal_program:info
-        expr: |-
-          label_replace(label_join(
-            topk by (cluster, namespace, job, instance) (1,
-              label_replace(
-                last_over_time(instance:stalewatch_internal_process:time[5m]) > 0,
-                "program", "$1", "name", "(.+)")
-                and on (cluster, namespace, job) job:stalewatch_internal_shared:group
-              or max without (workload) (last_over_time(instance:stalewatch_internal_process:time[5m])) - 1 > 0
-            ),
-            "program_id", "/", "namespace", "name"), "program_id", "$1", "program_id", "/?(.+)") ^ 0
-          unless on (cluster, namespace, job, instance) (last_over_time(up[5m]) unless on (cluster, namespace, job, instance) up)
-      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
-      # time.
-      - record: instance:stalewatch_internal_seen:timestamp
-        expr: |-
-          time() * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-            stalewatch_program_info
-            or controller_runtime_max_concurrent_reconciles
-              unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
-          )
-      # When each such process was last seen within a day, under its latest name.
-      - record: instance:stalewatch_internal_seen:max1d
-        expr: |-
-          topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
+                or up == 0
+              )
+            ) ^ 0,
+            "program", "$1", "job", "(.*)"),
+            "program", "$1", "exported", "(.+)"),
+            "program", "$1", "service", "(.+)"),
+            "program", "$1$2$3", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|((?:kube|cloud)-(?:apiserver|controller-manager|scheduler))-.+|(.+?)(?:(?:-[0-9]+){4}|-[0-9]+|-[^-aeiouy]{5,15})"),
+            "program_id", "/", "namespace", "program"),
+            "program", "$1", "exported", "(.+)")
   - name: stalewatch.availability
     rules:
+      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
+      # time.
+      - record: instance:stalewatch_internal_operator:timestamp
+        expr: |-
+          time() * instance:stalewatch_internal_program:info
+          and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles or stalewatch_own_cache_state)
+          unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
       # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
       # doesn't export its start time, repeated outages count as restarts.
       - record: instance:stalewatch_internal_crashing:group
@@ -84,6 +50,23 @@ groups:
           changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
           or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
             unless on (cluster, namespace, job, instance) process_start_time_seconds
+      # When each operator process was last seen, under its latest name. It's forgotten a day after the next rule
+      # drops it.
+      - record: instance:stalewatch_internal_known:timestamp
+        expr: |-
+          topk by (cluster, namespace, job, instance) (1,
+            last_over_time(instance:stalewatch_internal_operator:timestamp[1h])
+            or last_over_time(instance:stalewatch_internal_expected:timestamp[1d])
+          )
+      # The operator processes that should be running: those that are still a target, and the last one of a
+      # workload whose new pods have never worked.
+      - record: instance:stalewatch_internal_expected:timestamp
+        expr: |-
+          instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
+          or instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group and on (cluster, namespace, job, instance) up
+          or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
+            and on (cluster, job, program_id) instance:stalewatch_internal_program:info
+            unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
       # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
       # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
       - record: instance:stalewatch_internal_health:score
@@ -94,46 +77,17 @@ groups:
               unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             )
           )
-          or 2 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-          or 1 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) leader_election_master_status
-          or 3 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
-      # The programs that should be running. In the order of the branches: the program still has a process, one of
-      # its targets is down or crashing, or all targets of its job are down, or of its workload in a shared job.
-      # It also counts for an hour if its job has a new target that has never responded, or if it pushes its
-      # metrics and so has no target. Without an exported name, that only holds while no known workload or library
-      # is left in its job. A program that was scaled to zero doesn't count.
-      - record: program:stalewatch_internal_expected:group
-        expr: |-
-          group by (cluster, namespace, job, program, program_id) (topk by (cluster, namespace, job, program) (1,
-            instance:stalewatch_internal_seen:max1d
-              and on (cluster, namespace, job, program) instance:stalewatch_internal_program:info
-            or instance:stalewatch_internal_seen:max1d
-              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crashing:group)
-            or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) (
-              max by (cluster, namespace, job) (up) == 0
-              or max by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""}) == 0
-            )
-            or instance:stalewatch_internal_seen:max1d > time() - 3600
-              unless on (cluster, namespace, job) (
-                last_over_time(up[65m]) unless on (cluster, namespace, job)
-                  (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
-              )
-              unless on (cluster, namespace, job, exported) group by (cluster, namespace, job) (
-                stalewatch_program_info
-                or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) instance:stalewatch_internal_process:time{workload!=""}
-              )
-          ))
+          or 2 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+          or 1 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) leader_election_master_status
+          or 3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_operator:timestamp
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
-          program:stalewatch_internal_expected:group * on (cluster, namespace, job, program) group_left () max by (cluster, namespace, job, program) (
-            last_over_time(instance:stalewatch_internal_health:score[150s])
-            or 0 * program:stalewatch_internal_expected:group
+          max by (cluster, namespace, job, program, program_id) (
+            last_over_time(instance:stalewatch_internal_health:score[150s]) and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
+            or 0 * instance:stalewatch_internal_expected:timestamp
           ) < 3
         for: 10m
         keep_firing_for: 6m
@@ -145,11 +99,73 @@ groups:
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
             }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value
-            1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
-            replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have
-            no effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else
-            }}-A{{ end }}
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ if eq $value
+            2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica
+            that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're
+            crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a
+            replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+      # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
+      # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
+      - record: instance:stalewatch_internal_restart:timestamp
+        expr: |-
+          max by (cluster, namespace, job, instance, pod) (
+            process_start_time_seconds and timestamp(process_start_time_seconds) - process_start_time_seconds > 300 < 900
+            and changes(process_start_time_seconds[30m]) > 0
+            and on (cluster, namespace, job, instance) (instance:stalewatch_internal_program:info and on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp)
+          )
+          unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0
+      # Fires if an operator's process has restarted as many times in 6 hours as the threshold, most recently
+      # within 2 hours. It catches crashes that are too far apart for StalewatchControllerDown, and ends when the
+      # pod is replaced.
+      - alert: StalewatchControllerRestarting
+        expr: |-
+          max by (cluster, namespace, job, program, program_id) (
+            (changes(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))
+              * on (cluster, namespace, job, instance, pod) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) >= 3
+        for: 1m
+        keep_firing_for: 6m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} keeps restarting{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}It has
+            restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory
+            leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
+            $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+      # Fires if an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to
+      # zero or deleted. A pod that can't be scheduled has no address, and so no target. An operator isn't gone
+      # while its workload, its name or its target is still there. The alert ends after an hour, because the
+      # operator may have been removed on purpose.
+      - alert: StalewatchControllerGone
+        expr: |-
+          group by (cluster, namespace, job, program, program_id) (
+            last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
+            unless on (cluster, program_id) instance:stalewatch_internal_program:info
+            unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
+            unless on (cluster, namespace, job, instance, pod) up
+          )
+        for: 10m
+        keep_firing_for: 6m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} has disappeared{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}Prometheus no
+            longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be
+            created and scheduled. This alert ends after an hour, even if the operator is still missing. Next: kubectl
+            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -205,8 +221,11 @@ groups:
             $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
-            changes. Next: Save its log, and restart the process.
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ $value }}
+            objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Read
+            its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart
+            the process.
       # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
       # the reconcile began.
       - alert: StalewatchWorkerHung
@@ -553,17 +572,6 @@ groups:
           (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m])) > 10)
           / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
           unless on (cluster, namespace, job, instance, controller) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-      # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
-      # client-node informers don't always measure that, so there a wait of that length counts instead.
-      - record: cache:stalewatch_internal_late:group
-        expr: |-
-          last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
-          or ((
-            increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
-            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
-          )
-            unless on (cluster, job, instance) (last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              or last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m])))
       # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
       # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
       # controller skips a reconcile when another event arrives before its own write does. The share is therefore
@@ -571,17 +579,17 @@ groups:
       - alert: StalewatchStaleSkips
         expr: |-
           round(max by (cluster, namespace, job, program, program_id, controller) (
-            (
-              controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
-                (increase(stale_sync_skips_total[5m]) > 0
-                and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late:group)
-              or (
-                controller:stalewatch_internal_skipped:ratio3m > 0.55
-                  and controller:stalewatch_internal_skipped:ratio15m
-                or controller:stalewatch_internal_skipped:ratio15m > 0.55
-                  and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
-                  unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
-              )
+            (controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller) (
+              increase(stale_sync_skips_total[5m]) > 0
+              and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+            ))
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+            or (
+              controller:stalewatch_internal_skipped:ratio3m > 0.55
+                and controller:stalewatch_internal_skipped:ratio15m
+              or controller:stalewatch_internal_skipped:ratio15m > 0.55
+                and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
             )
               * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           ), 0.01)

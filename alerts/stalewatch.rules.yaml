@@ -4,147 +4,36 @@
 groups:
   - name: stalewatch.programs
     rules:
-      # The processes that run controllers, with the time as their value, and the targets that are down, with 0.
-      # The workload comes from the pod's name. "name" is the exported name, or else the workload, or else the
-      # scrape job.
-      - record: instance:stalewatch_internal_process:time
+      # The program of each process that runs controllers, and of each target that is down. program_id is the
+      # namespace and the workload, which comes from the pod's name. Without a pod, it's the Service, the exported
+      # name or the job. program is the name that a Stalewatch library exports, or else the same as in the id.
+      # topk keeps one series per process.
+      - record: instance:stalewatch_internal_program:info
         expr: |-
-          label_replace(label_replace(label_replace(label_replace(
-            time() * (
-              label_replace(
-                group by (cluster, namespace, job, instance, pod, program) (label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")),
-                "exported", "$1", "program", "(.+)")
-              or label_replace(group by (cluster, namespace, job, instance, pod) (
-                controller_runtime_max_concurrent_reconciles
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(
+            topk by (cluster, namespace, job, instance) (1,
+              2 * group by (cluster, namespace, job, instance, service, pod, exported) (label_replace(label_replace(
+                stalewatch_program_info
+                or last_over_time(stalewatch_program_info[1h]) and on (cluster, namespace, job, instance, pod) up == 0,
+                "exported", "$1", "program", "(.*)"),
+                "exported", "$1", "exported_program", "(.+)"))
+              or group by (cluster, namespace, job, instance, service, pod) (
+                leader_election_master_status
+                or controller_runtime_max_concurrent_reconciles
                 or controller_runtime_reconcile_total
-                or leader_election_master_status
                 or workqueue_depth
                 or workqueue_adds_total
                 or workqueue_longest_running_processor_seconds
-                or controller_runtime_client_consistency_wait_duration_seconds_count
                 or stalewatch_own_cache_state
-                or stalewatch_longest_stale_sync_wait_seconds
-                or stalewatch_reconciles_total
-                or stalewatch_list_failures_total
-                or stalewatch_watch_restarts_total
-                or stalewatch_relists_total
-              ), "program", "$1", "job", "(.*)")
-                unless on (cluster, namespace, job, instance) stalewatch_program_info
-            )
-            or max by (cluster, namespace, job, instance, pod) (up == 0),
-            "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})|.*"),
-            "name", "$1", "program", "(.+)"),
-            "name", "$1", "workload", "(.+)"),
-            "name", "$1", "exported", "(.+)")
-      # The scrape jobs that cover several workloads with controllers. The rule keeps its own last value, so that
-      # a program isn't renamed when its neighbor is gone. A job is forgotten after a day without any such
-      # workload.
-      - record: job:stalewatch_internal_shared:group
-        expr: |-
-          group by (cluster, namespace, job) (
-            count by (cluster, namespace, job) (group by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""} > 0)) > 1
-            or last_over_time(job:stalewatch_internal_shared:group[1d])
-              and on (cluster, namespace, job) instance:stalewatch_internal_process:time
-          )
-      # The program that each process belongs to: the name that it exports, or its workload in a shared job, or
-      # else its job. program_id always prefers the workload to the job, so two jobs that scrape one pod agree on
-      # it. A process is forgotten when its scrape target is removed, or when its metrics have been missing for 5
-      # minutes.
-      - record: instance:stalewatch_internal_program:info
-        expr: |-
-          label_replace(label_join(
-            topk by (cluster, namespace, job, instance) (1,
-              label_replace(
-                last_over_time(instance:stalewatch_internal_process:time[5m]) > 0,
-                "program", "$1", "name", "(.+)")
-                and on (cluster, namespace, job) job:stalewatch_internal_shared:group
-              or max without (workload) (last_over_time(instance:stalewatch_internal_process:time[5m])) - 1 > 0
-            ),
-            "program_id", "/", "namespace", "name"), "program_id", "$1", "program_id", "/?(.+)") ^ 0
-          unless on (cluster, namespace, job, instance) (last_over_time(up[5m]) unless on (cluster, namespace, job, instance) up)
-      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
-      # time.
-      - record: instance:stalewatch_internal_seen:timestamp
-        expr: |-
-          time() * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-            stalewatch_program_info
-            or controller_runtime_max_concurrent_reconciles
-              unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
-          )
-      # When each such process was last seen within a day, under its latest name.
-      - record: instance:stalewatch_internal_seen:max1d
-        expr: |-
-          topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
-  - name: stalewatch.program-ids
-    rules:
-      # The names that the sidecar may have for each program: its own name, its workload, its scrape job without
-      # the usual suffixes, its lease or, with a lower rank, the name of one of its controllers.
-      - record: alias:stalewatch_internal_name:rank
-        expr: |-
-          max by (cluster, program_id, controller, alias) (
-            2 * group by (cluster, program_id, alias) (
-              label_replace(
-                instance:stalewatch_internal_program:info{program=~"(.+)"},
-                "alias", "$1", "program", "(.+)")
-              or label_replace(
-                instance:stalewatch_internal_program:info{program_id=~"(?:[^/]+/)?(.+)"},
-                "alias", "$1", "program_id", "(?:[^/]+/)?(.+)")
-              or label_replace(
-                instance:stalewatch_internal_program:info{workload=~"(.+)"},
-                "alias", "$1", "workload", "(.+)")
-              or label_replace(
-                instance:stalewatch_internal_program:info{job=~"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?"},
-                "alias", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
-              or label_replace(
-                instance:stalewatch_internal_program:info{job=~"(.+)-controller-manager-metrics-service"},
-                "alias", "$1", "job", "(.+)-controller-manager-metrics-service")
-              or label_replace(
-                group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
-                "alias", "Lease $1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            )
-            or label_replace(
-              group by (cluster, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")),
-              "alias", "$1", "controller", "(.+)")
-              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-          )
-      # The names of the last day with their program_id, so that a dead program keeps its names.
-      - record: alias:stalewatch_internal_id:rank
-        expr: |-
-          max by (cluster, program, program_id, controller) (
-            label_replace(
-              last_over_time(alias:stalewatch_internal_name:rank[1d]),
-              "program", "$1", "alias", "(.+)")
-          )
-      # The names that fit several programs of a cluster. If an operator runs in two namespaces, the sidecar's
-      # alert can't be matched with either, and gets a notification of its own.
-      - record: alias:stalewatch_internal_ambiguous:count
-        expr: |-
-          count by (cluster, program) (group by (cluster, program, program_id) (alias:stalewatch_internal_id:rank)) > 1
-      # The program_id for each target of the sidecar that exports the name of its program.
-      - record: target:stalewatch_internal_id:info
-        expr: |-
-          group by (cluster, target, program_id) (
-            last_over_time(stalewatch_target_program_info[5m]) * on (cluster, program) group_left (program_id) (
-              topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-              unless on (cluster, program) alias:stalewatch_internal_ambiguous:count
-            )
-          )
-      # The program_id for each lease: that of its candidates in the same namespace or, for a lease in
-      # kube-system, of the only program with a lease of that name. The value is the time, so that the latest
-      # program wins.
-      - record: lease:stalewatch_internal_id:timestamp
-        expr: |-
-          max by (cluster, namespace, owner_name, program_id) (
-            time() * label_replace(
-              group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
-              "owner_name", "$1", "name", "(.+)")
-              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            or label_replace(label_replace(
-              alias:stalewatch_internal_id:rank{program=~"Lease .+"} unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
-              "owner_name", "$1", "program", "Lease (.+)"),
-              "namespace", "kube-system", "", "")
-          )
+                or up == 0
+              )
+            ) ^ 0,
+            "program", "$1", "job", "(.*)"),
+            "program", "$1", "exported", "(.+)"),
+            "program", "$1", "service", "(.+)"),
+            "program", "$1$2$3", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|((?:kube|cloud)-(?:apiserver|controller-manager|scheduler))-.+|(.+?)(?:(?:-[0-9]+){4}|-[0-9]+|-[^-aeiouy]{5,15})"),
+            "program_id", "/", "namespace", "program"),
+            "program", "$1", "exported", "(.+)")
   - name: stalewatch.apiserver
     rules:
       # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -185,20 +74,6 @@ groups:
               "problem", "lags", "", "")
             or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
           )
-      # The clusters whose API server has lagged for long enough to raise the next alert.
-      - record: cluster:stalewatch_internal_sustained_lag:group
-        expr: |-
-          group by (cluster) (resource:apiserver_stale_cache:group{problem="lags"})
-          and on (cluster) count_over_time((group by (cluster) (resource:apiserver_stale_cache:group{problem="lags"}))[120s:30s]) >= 4
-      # The programs that a sustained lag of the API server affects: all but those whose library reports another
-      # fault, such as a missing permission.
-      - record: program:stalewatch_internal_behind:group
-        expr: |-
-          group by (cluster, program_id) (instance:stalewatch_internal_program:info)
-          and on (cluster) cluster:stalewatch_internal_sustained_lag:group
-          unless on (cluster, program_id) (
-            instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"}
-          )
       # Fires if the API server's watch cache is lagging or doesn't match etcd. The watch cache feeds every other
       # cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.
       - alert: StalewatchApiServerStale
@@ -223,28 +98,30 @@ groups:
             {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers
             that watch these objects are affected, and restarting them does not help. Next: stalewatch explain
             StalewatchApiServerStale
-      # When the outage began, once it has lasted long enough to raise the next alert.
-      - record: cluster:stalewatch_internal_sustained_outage:timestamp
+      # Since when the sidecar has been cut off, once StalewatchApiServerUnreachable has paged for it.
+      - record: cluster:stalewatch_internal_cut_off:timestamp
         expr: |-
-          time() - (min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0)
-          and on (cluster) count_over_time((time() - (min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0))[300s:30s]) >= 10
-      # The programs that a sustained outage affects too: a library says so, or all of their requests fail. A
-      # program that loses its lease exits, so if nobody holds any of the cluster's leases, those that ran before
-      # the outage count too.
-      - record: program:stalewatch_internal_cut_off:group
+          time() - (min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 300)
+      # The same, if the sidecar isn't the only one: another process reports failed requests, and none reports a
+      # success.
+      - record: cluster:stalewatch_internal_outage:timestamp
         expr: |-
-          group by (cluster, program_id) (
-            instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-              stalewatch_own_cache_stale_info{reason=~"unreachable|server_error"}
-              or increase(rest_client_requests_total{code=~"<error>|5.."}[3m]) > 0
-                unless on (cluster, namespace, job, instance) increase(rest_client_requests_total{code=~"2.."}[3m]) > 0
-            )
-            and on (cluster) cluster:stalewatch_internal_sustained_outage:timestamp
-            unless on (cluster, namespace, job, instance) stalewatch_api_server_unreachable_seconds
-            or instance:stalewatch_internal_seen:max1d > on (cluster) group_left () (cluster:stalewatch_internal_sustained_outage:timestamp - 180)
-              and on (cluster) count by (cluster) (group by (cluster, namespace, name) (max_over_time(leader_election_master_status[6h]) == 1)) > 1
-              unless on (cluster) leader_election_master_status == 1
+          cluster:stalewatch_internal_cut_off:timestamp
+          and on (cluster) (
+            (stalewatch_own_cache_stale_info{reason=~"unreachable|server_error"} or rate(rest_client_requests_total{code=~"<error>|5.."}[3m]) > 0)
+            unless on (cluster, job) stalewatch_api_server_unreachable_seconds
           )
+          unless on (cluster) rate(rest_client_requests_total{code=~"2.."}[3m]) > 0
+      # The clusters in which the sidecar has seen the API server lag for long enough that
+      # StalewatchApiServerStale has paged.
+      - record: cluster:stalewatch_internal_behind:group
+        expr: |-
+          group by (cluster) (min_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[150s]) == 1)
+      # The clusters whose API server has paged for a fault that affects every program. Their alerts wait until
+      # it's over.
+      - record: cluster:stalewatch_internal_api_fault:group
+        expr: |-
+          cluster:stalewatch_internal_outage:timestamp or cluster:stalewatch_internal_behind:group
       # Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as
       # long as at least one sidecar replica gets responses.
       - alert: StalewatchApiServerUnreachable
@@ -412,20 +289,17 @@ groups:
       # a controller or a scheduler, the alert carries that component's program_id label.
       - alert: StalewatchJobsBlocked
         expr: |-
-          (
-            max without (program) (
-              cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
-              * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
-                2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-                unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
-                or label_replace(
-                  group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
-                  "program_id", "$1", "program", "(.+)")
-              ) ^ 0
-              or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
-            )
+          max without (program) (
+            cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+            * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
+              2 + last_over_time(stalewatch_controller_status{status="ok", program_id!=""}[5m])
+              or label_replace(
+                group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
+                "program_id", "$1", "program", "(.+)")
+            ) ^ 0
+            or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
           )
-          unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m]))
+          unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
         for: 2m
         keep_firing_for: 10m
         labels:
@@ -458,17 +332,16 @@ groups:
       # Stalewatch was installed, because the controller is still without a leader.
       - alert: StalewatchLeaderMissing
         expr: |-
-          (
-            (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
-            * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
-              2 * (topk by (cluster, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)
-              or label_replace(
-                group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
-                "program_id", "$1", "owner_name", "(.+)")
-            ) ^ 0
-          )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
+          * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
+            2 + label_replace(
+              last_over_time(stalewatch_controller_lease_info[5m]),
+              "namespace", "$1", "namespace", "(.*)")
+            or label_replace(
+              group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
+              "program_id", "$1", "owner_name", "(.+)")
+          ) ^ 0
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 2m
         keep_firing_for: 6m
         labels:
@@ -520,37 +393,13 @@ groups:
           or label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
   - name: stalewatch.caches
     rules:
-      # 1 if the sidecar has found a cache of a scraped program fresh, and otherwise 0. It knows the program by
-      # the target, or by the name of the informers, as in kube-controller-manager.
+      # 1 if the sidecar has recently found a program's cache fresh, and otherwise 0. StalewatchStaleSkips reads
+      # it.
       - record: cache:stalewatch_internal_fresh:max5m
         expr: |-
           max by (cluster, program_id, resource) (
-            (max_over_time(stalewatch_cache_state{state="fresh"}[5m]) or label_replace(
-              max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
-              "target", "$1", "name", "(.+)"))
-            * on (cluster, target) group_left (program_id) (topk by (cluster, target) (1,
-              2 * target:stalewatch_internal_id:info
-              or label_replace(
-                topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-                unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
-                "target", "$1", "program", "(.+)")
-            ) ^ 0)
-          )
-      # The caches for which each controller counts skipped reconciles, unless a Stalewatch library measures them.
-      - record: cache:stalewatch_internal_skipped:group
-        expr: |-
-          group by (cluster, namespace, job, instance, controller, resource) (last_over_time(controller:stale_sync_skips:total[5m]))
-            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-          unless on (cluster, namespace, job, instance, controller) stalewatch_longest_stale_sync_wait_seconds
-      # The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
-      # doubts none of the caches that they skip for.
-      - record: controller:stalewatch_internal_fresh:group
-        expr: |-
-          group by (cluster, namespace, job, instance, controller) (
-            cache:stalewatch_internal_skipped:group and on (cluster, program_id) cache:stalewatch_internal_fresh:max5m == 1
-          )
-          unless on (cluster, namespace, job, instance, controller) (
-            cache:stalewatch_internal_skipped:group and on (cluster, program_id, resource) cache:stalewatch_internal_fresh:max5m == 0
+            max_over_time(stalewatch_cache_state{state="fresh"}[5m])
+              * on (cluster, target) group_left (program_id) topk by (cluster, target) (1, last_over_time(stalewatch_target_program_info{program_id!=""}[5m]))
           )
       # 1 while any cache of a target lags, and otherwise 0.
       - record: target:stalewatch_cache_lagging:max
@@ -564,28 +413,20 @@ groups:
       # twice, recoveries of up to 5 minutes no longer reset the alert's timer.
       - alert: StalewatchCacheLagging
         expr: |-
-          (
-            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 * (topk by (cluster, target) (1,
-                2 * target:stalewatch_internal_id:info
-                or label_replace(
-                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
-                  "target", "$1", "program", "(.+)")
-              ) ^ 0)
-              or label_replace(
-                group by (cluster, target) (target:stalewatch_cache_lagging:max),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
-            and on (cluster, target) (
-              target:stalewatch_cache_lagging:max == 1
-              or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
-                and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
-            )
+          max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+            2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+            or label_replace(
+              group by (cluster, target) (target:stalewatch_cache_lagging:max),
+              "program_id", "$1", "target", "(.+)")
+          ) ^ 0
+          and on (cluster, target) (
+            target:stalewatch_cache_lagging:max == 1
+            or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+              and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
           )
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
         for: 6m
         keep_firing_for: 6m
         labels:
@@ -626,39 +467,31 @@ groups:
       # Its value is the lag, or -1 after a restore.
       - alert: StalewatchCacheStalled
         expr: |-
-          (
-            max by (cluster, target) (
-              target:stalewatch_high_lag_seconds:max
-              or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
-                stalewatch_cache_state{state="stalled"}
-                or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              ) == 1
-              or -((
-                stalewatch_cache_state{target!="self", state="rewind"}
-                or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              ) == 1)
-            )
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 * (topk by (cluster, target) (1,
-                2 * target:stalewatch_internal_id:info
-                or label_replace(
-                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
-                  "target", "$1", "program", "(.+)")
-              ) ^ 0)
-              or label_replace(
-                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
+          max by (cluster, target) (
+            target:stalewatch_high_lag_seconds:max
+            or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
+              stalewatch_cache_state{state="stalled"}
+              or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) == 1
+            or -((
+              stalewatch_cache_state{target!="self", state="rewind"}
+              or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) == 1)
           )
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+            2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+            or label_replace(
+              group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+              "program_id", "$1", "target", "(.+)")
+          ) ^ 0
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
           unless on (cluster) (
             stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
             and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
-            unless on (cluster) last_over_time(resource:apiserver_stale_cache:group[10m] offset 5m)
+            unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
           )
         for: 1m
         keep_firing_for: 6m
@@ -679,27 +512,19 @@ groups:
       # instead.
       - alert: StalewatchCacheNeverSynced
         expr: |-
-          (
-            group by (cluster, target) ((
-              stalewatch_cache_state{target!="self", state="never_synced"}
-              or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
-                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-            ) == 1)
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 * (topk by (cluster, target) (1,
-                2 * target:stalewatch_internal_id:info
-                or label_replace(
-                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
-                  "target", "$1", "program", "(.+)")
-              ) ^ 0)
-              or label_replace(
-                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
-          )
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          group by (cluster, target) ((
+            stalewatch_cache_state{target!="self", state="never_synced"}
+            or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
+              unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+          ) == 1)
+          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+            2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+            or label_replace(
+              group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+              "program_id", "$1", "target", "(.+)")
+          ) ^ 0
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
         for: 5m
         keep_firing_for: 6m
         labels:
@@ -718,7 +543,7 @@ groups:
       # Since when each controller has not answered, unless that is the effect of another finding.
       - record: controller:stalewatch_no_answer_since:min
         expr: |-
-          min by (cluster, program, controller, severity) (
+          min by (cluster, program, program_id, controller, severity) (
             stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
             or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
@@ -726,41 +551,20 @@ groups:
       # Since when the sidecar has seen a write loop in each program.
       - record: program:stalewatch_internal_looping_since:min
         expr: |-
-          min by (cluster, program) (
+          min by (cluster, program, program_id) (
             stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
             or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
-          * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
-            2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-            unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
-            or label_replace(
-              group by (cluster, program) ((
-                stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
-                or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              )),
-              "program_id", "$1", "program", "(.+)")
-          ) ^ 0
       # Fires if a controller has no leader or no ready pod, or isn't responding to waiting objects. There is one
       # alert per program, at the highest severity among its controllers.
       - alert: StalewatchControllerNotAnswering
         expr: |-
-          (
-            (time() - min by (cluster, program, severity) (
-              controller:stalewatch_no_answer_since:min{severity="critical"}
-              or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
-            ))
-            * on (cluster, program) group_left (program_id, controller) topk by (cluster, program) (1,
-              2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
-              unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
-              or label_replace(
-                group by (cluster, program) (controller:stalewatch_no_answer_since:min),
-                "program_id", "$1", "program", "(.+)")
-            ) ^ 0
+          time() - min by (cluster, program, program_id, severity) (
+            controller:stalewatch_no_answer_since:min{severity="critical"}
+            or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 1m
         keep_firing_for: 6m
         labels:
@@ -783,6 +587,13 @@ groups:
             $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
   - name: stalewatch.availability
     rules:
+      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
+      # time.
+      - record: instance:stalewatch_internal_operator:timestamp
+        expr: |-
+          time() * instance:stalewatch_internal_program:info
+          and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles or stalewatch_own_cache_state)
+          unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
       # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
       # doesn't export its start time, repeated outages count as restarts.
       - record: instance:stalewatch_internal_crashing:group
@@ -790,6 +601,23 @@ groups:
           changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
           or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
             unless on (cluster, namespace, job, instance) process_start_time_seconds
+      # When each operator process was last seen, under its latest name. It's forgotten a day after the next rule
+      # drops it.
+      - record: instance:stalewatch_internal_known:timestamp
+        expr: |-
+          topk by (cluster, namespace, job, instance) (1,
+            last_over_time(instance:stalewatch_internal_operator:timestamp[1h])
+            or last_over_time(instance:stalewatch_internal_expected:timestamp[1d])
+          )
+      # The operator processes that should be running: those that are still a target, and the last one of a
+      # workload whose new pods have never worked.
+      - record: instance:stalewatch_internal_expected:timestamp
+        expr: |-
+          instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
+          or instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group and on (cluster, namespace, job, instance) up
+          or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
+            and on (cluster, job, program_id) instance:stalewatch_internal_program:info
+            unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
       # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
       # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
       - record: instance:stalewatch_internal_health:score
@@ -800,50 +628,19 @@ groups:
               unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             )
           )
-          or 2 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-          or 1 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) leader_election_master_status
-          or 3 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
-      # The programs that should be running. In the order of the branches: the program still has a process, one of
-      # its targets is down or crashing, or all targets of its job are down, or of its workload in a shared job.
-      # It also counts for an hour if its job has a new target that has never responded, or if it pushes its
-      # metrics and so has no target. Without an exported name, that only holds while no known workload or library
-      # is left in its job. A program that was scaled to zero doesn't count.
-      - record: program:stalewatch_internal_expected:group
-        expr: |-
-          group by (cluster, namespace, job, program, program_id) (topk by (cluster, namespace, job, program) (1,
-            instance:stalewatch_internal_seen:max1d
-              and on (cluster, namespace, job, program) instance:stalewatch_internal_program:info
-            or instance:stalewatch_internal_seen:max1d
-              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crashing:group)
-            or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) (
-              max by (cluster, namespace, job) (up) == 0
-              or max by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""}) == 0
-            )
-            or instance:stalewatch_internal_seen:max1d > time() - 3600
-              unless on (cluster, namespace, job) (
-                last_over_time(up[65m]) unless on (cluster, namespace, job)
-                  (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
-              )
-              unless on (cluster, namespace, job, exported) group by (cluster, namespace, job) (
-                stalewatch_program_info
-                or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) instance:stalewatch_internal_process:time{workload!=""}
-              )
-          ))
+          or 2 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+          or 1 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) leader_election_master_status
+          or 3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_operator:timestamp
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
-          (
-            program:stalewatch_internal_expected:group * on (cluster, namespace, job, program) group_left () max by (cluster, namespace, job, program) (
-              last_over_time(instance:stalewatch_internal_health:score[150s])
-              or 0 * program:stalewatch_internal_expected:group
-            ) < 3
-          )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          max by (cluster, namespace, job, program, program_id) (
+            last_over_time(instance:stalewatch_internal_health:score[150s]) and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
+            or 0 * instance:stalewatch_internal_expected:timestamp
+          ) < 3
+          unless on (cluster, program_id) (instance:stalewatch_internal_known:timestamp > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180))
         for: 10m
         keep_firing_for: 6m
         labels:
@@ -854,11 +651,75 @@ groups:
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
             }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value
-            1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
-            replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have
-            no effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else
-            }}-A{{ end }}
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ if eq $value
+            2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica
+            that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're
+            crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a
+            replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+      # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
+      # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
+      - record: instance:stalewatch_internal_restart:timestamp
+        expr: |-
+          max by (cluster, namespace, job, instance, pod) (
+            process_start_time_seconds and timestamp(process_start_time_seconds) - process_start_time_seconds > 300 < 900
+            and changes(process_start_time_seconds[30m]) > 0
+            and on (cluster, namespace, job, instance) (instance:stalewatch_internal_program:info and on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp)
+          )
+          unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0
+      # Fires if an operator's process has restarted as many times in 6 hours as the threshold, most recently
+      # within 2 hours. It catches crashes that are too far apart for StalewatchControllerDown, and ends when the
+      # pod is replaced.
+      - alert: StalewatchControllerRestarting
+        expr: |-
+          max by (cluster, namespace, job, program, program_id) (
+            (changes(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))
+              * on (cluster, namespace, job, instance, pod) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) >= 3
+        for: 1m
+        keep_firing_for: 6m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} keeps restarting{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}It has
+            restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory
+            leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
+            $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+      # Fires if an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to
+      # zero or deleted. A pod that can't be scheduled has no address, and so no target. An operator isn't gone
+      # while its workload, its name or its target is still there. The alert ends after an hour, because the
+      # operator may have been removed on purpose.
+      - alert: StalewatchControllerGone
+        expr: |-
+          group by (cluster, namespace, job, program, program_id) (
+            last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
+            unless on (cluster, program_id) instance:stalewatch_internal_program:info
+            unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
+            unless on (cluster, namespace, job, instance, pod) up
+          )
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+          unless on (cluster, program_id) last_over_time(stalewatch_controller_removed_info[1h])
+        for: 10m
+        keep_firing_for: 6m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} has disappeared{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}Prometheus no
+            longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be
+            created and scheduled. This alert ends after an hour, even if the operator is still missing. Next: kubectl
+            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -901,12 +762,9 @@ groups:
       # minutes after the last reconcile.
       - alert: StalewatchControllerStopped
         expr: |-
-          (
-            sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
-            and on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
-          )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
+          and on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 10m
         keep_firing_for: 6m
         labels:
@@ -918,20 +776,20 @@ groups:
             $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
-            changes. Next: Save its log, and restart the process.
+            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ $value }}
+            objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Read
+            its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart
+            the process.
       # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
       # the reconcile began.
       - alert: StalewatchWorkerHung
         expr: |-
-          (
-            max by (cluster, namespace, job, program, program_id, controller) (
-              label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            ) > 900
-          )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          max by (cluster, namespace, job, program, program_id, controller) (
+            label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) > 900
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 10m
         keep_firing_for: 6m
         labels:
@@ -971,16 +829,13 @@ groups:
       # 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.
       - alert: StalewatchQueueNotDraining
         expr: |-
-          (
-            max by (cluster, namespace, job, program, program_id, controller) (
-              queue:stalewatch_internal_depth:sum > 20 / 10
-                and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)
-              or last_over_time(controller:stalewatch_internal_deep:sum[4m])
-                and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60
-            )
+          max by (cluster, namespace, job, program, program_id, controller) (
+            queue:stalewatch_internal_depth:sum > 20 / 10
+              and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)
+            or last_over_time(controller:stalewatch_internal_deep:sum[4m])
+              and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 8m
         keep_firing_for: 6m
         labels:
@@ -1038,8 +893,7 @@ groups:
             unless on (cluster, job, program_id, controller)
               result:stalewatch_internal_done:sum15m{result!~".*error"}
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 22m
         keep_firing_for: 6m
         labels:
@@ -1104,39 +958,41 @@ groups:
       # the state must last for several minutes (the last branch of the expression).
       - alert: StalewatchWatchStalled
         expr: |-
-          (
-            max by (cluster, namespace, job, program, program_id) (
+          max by (cluster, namespace, job, program, program_id) (
+            (
               (
                 (
-                  (
-                    stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
-                    or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
-                      and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
-                  ) and ignoring (reason)
-                    (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
-                  or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
-                  or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
-                    and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
-                  or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
-                    and increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[5m]) > 0
-                    and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-                ) unless on (cluster, namespace, job, instance, resource)
-                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
-                or (
-                  min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
-                  or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
-                ) and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
-                  and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
-              )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+                  stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
+                  or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
+                    and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                ) and ignoring (reason)
+                  (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
+                or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
+                  and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
+                or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+                  and increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[5m]) > 0
+                  and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
+              ) unless on (cluster, namespace, job, instance, resource)
+                last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
+              or (
+                min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
+              ) and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
             )
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+          unless on (cluster, program_id) (
+            instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+            unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
+              stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
+          )
           unless on (cluster) (
             stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
             and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
-            unless on (cluster) last_over_time(resource:apiserver_stale_cache:group[10m] offset 5m)
+            unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
           )
         for: 1m
         keep_firing_for: 6m
@@ -1177,19 +1033,16 @@ groups:
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
         expr: |-
-          (
-            group by (cluster, namespace, job, program, program_id) (
-              (
-                max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
-                  last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
-                  unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
-                )
+          group by (cluster, namespace, job, program, program_id) (
+            (
+              max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
+                last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
+                unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 7m
         keep_firing_for: 6m
         labels:
@@ -1213,19 +1066,16 @@ groups:
       # already recovered once within 20 minutes.
       - alert: StalewatchWatchFailing
         expr: |-
-          (
-            max by (cluster, namespace, job, program, program_id) (
-              ((
-                sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
-                or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
-              ) unless on (cluster, namespace, job, instance, resource)
-                (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) > 0.1))
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            )
+          max by (cluster, namespace, job, program, program_id) (
+            ((
+              sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+              or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+            ) unless on (cluster, namespace, job, instance, resource)
+              (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) > 0.1))
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m]))
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+          unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
         for: 15m
         keep_firing_for: 6m
         labels:
@@ -1242,16 +1092,14 @@ groups:
       # the cache count, because all other relists happen after a known gap in the watch.
       - alert: StalewatchEventsLost
         expr: |-
-          (
-            sum by (cluster, namespace, job, program, program_id) (
-              max by (cluster, namespace, job, instance, group, version, resource, change) (
-                increase(stalewatch_missed_watch_events_total[15m]) > 0
-                and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
-              )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          sum by (cluster, namespace, job, program, program_id) (
+            max by (cluster, namespace, job, instance, group, version, resource, change) (
+              increase(stalewatch_missed_watch_events_total[15m]) > 0
+              and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
             )
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
         for: 1m
         keep_firing_for: 6m
         labels:
@@ -1287,42 +1135,32 @@ groups:
           (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m])) > 10)
           / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
           unless on (cluster, namespace, job, instance, controller) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-      # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
-      # client-node informers don't always measure that, so there a wait of that length counts instead.
-      - record: cache:stalewatch_internal_late:group
-        expr: |-
-          last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
-          or ((
-            increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
-            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
-          )
-            unless on (cluster, job, instance) (last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              or last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m])))
       # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
       # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
       # controller skips a reconcile when another event arrives before its own write does. The share is therefore
       # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
       - alert: StalewatchStaleSkips
         expr: |-
-          (
-            round(max by (cluster, namespace, job, program, program_id, controller) (
-              (
-                controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
-                  (increase(stale_sync_skips_total[5m]) > 0
-                  and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late:group)
-                or (
-                  controller:stalewatch_internal_skipped:ratio3m > 0.55
-                    and controller:stalewatch_internal_skipped:ratio15m
-                  or controller:stalewatch_internal_skipped:ratio15m > 0.55
-                    and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
-                    unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
-                ) unless on (cluster, namespace, job, instance, controller) controller:stalewatch_internal_fresh:group
+          round(max by (cluster, namespace, job, program, program_id, controller) (
+            (controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller) (
+              increase(stale_sync_skips_total[5m]) > 0
+              and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+            ))
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+            or (
+              controller:stalewatch_internal_skipped:ratio3m > 0.55
+                and controller:stalewatch_internal_skipped:ratio15m
+              or controller:stalewatch_internal_skipped:ratio15m > 0.55
+                and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
+            )
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              unless on (cluster, program_id) (
+                cache:stalewatch_internal_fresh:max5m == 1
+                unless on (cluster, program_id) (cache:stalewatch_internal_fresh:max5m == 0 and on (cluster, resource) controller:stale_sync_skips:total)
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            ), 0.01)
-          )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          ), 0.01)
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
         for: 6m
         keep_firing_for: 6m
         labels:
@@ -1361,19 +1199,16 @@ groups:
       # single spike doesn't count.
       - alert: StalewatchStaleReads
         expr: |-
-          (
-            max by (cluster, namespace, job, program, program_id) (
-              (
-                instance:stalewatch_internal_read_wait:mean4m > 0.25
-                or instance:stalewatch_internal_read_wait:mean15m > 0.25
-                  and count_over_time((instance:stalewatch_internal_read_wait:mean15m > 0.25)[10m:1m]) >= 10
-                  unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
-              )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          max by (cluster, namespace, job, program, program_id) (
+            (
+              instance:stalewatch_internal_read_wait:mean4m > 0.25
+              or instance:stalewatch_internal_read_wait:mean15m > 0.25
+                and count_over_time((instance:stalewatch_internal_read_wait:mean15m > 0.25)[10m:1m]) >= 10
+                unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
             )
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
-          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
         for: 7m
         keep_firing_for: 6m
         labels:
@@ -1412,12 +1247,10 @@ groups:
       - alert: StalewatchTargetDown
         expr: |-
           (
-            (
-              max by (cluster, target) (stalewatch_target_up)
-              or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
-            ) == 0
-          )
-          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
+            max by (cluster, target) (stalewatch_target_up)
+            or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+          ) == 0
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
         for: 15m
         keep_firing_for: 6m
         labels:

@@ -24,6 +24,8 @@ export const traceSearches: Readonly<Record<string, TraceSearch>> = {
   StalewatchCacheLagging: STALE_CACHE,
   StalewatchCacheStalled: STALE_CACHE,
   StalewatchControllerDown: LAST_RECONCILES,
+  StalewatchControllerGone: LAST_RECONCILES,
+  StalewatchControllerRestarting: LAST_RECONCILES,
   StalewatchControllerNotAnswering: LAST_RECONCILES,
   StalewatchControllerStopped: LAST_RECONCILES,
   StalewatchLeaderMissing: LAST_RECONCILES,

@@ -2,7 +2,6 @@
 //
 // A resourceVersion that stands still proves nothing, because the cluster may just be quiet. We can only go by what
 // must arrive: the controller's own writes, and bookmarks.
-import { CLIENT_NODE_PREFIX } from "../library/cache/index.ts";
 import {
   cacheLateWrite,
   cacheMissingWrite,
@@ -21,21 +20,6 @@ export const STALE_INFO: string = ownCacheStaleInfo.name;
 export const MISSING_WRITE: string = cacheMissingWrite.name;
 /** Metric: the last delay of such a write. Above 0 while such writes show that the cache is lagging or stalled. */
 export const LATE_WRITE: string = cacheLateWrite.name;
-
-/**
- * Keeps the series in `waits` only where they are the sole sign of lag: with client-node informers, which may never
- * receive a new object. A wait isn't a bound on the lag, because when in doubt, a key waits for the next bookmark. We
- * recognize a program with our own caches by its scopes, which it exports from the start, or by its late writes, which
- * it exports from the first write.
- */
-export function withoutLateWrites(waits: string, matchers: string = ""): string {
-  const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
-  const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
-    // The range is long enough to cover the waits that linger after a process has exited.
-    return `last_over_time(${metric}{${ofOwnInformers}}[5m])`;
-  });
-  return `((${waits}) unless on (cluster, job, instance) (${signs.join("\n    or ")}))`;
-}
 
 /** Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series. */
 export const LONGEST_WAIT = "stalewatch_longest_stale_sync_wait_seconds";

@@ -33,7 +33,7 @@ export const noAnswer: CheckInfo = {
   severity:
     "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) determines when the clock starts. " +
     "The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has stopped while " +
-    "there is work to do. It is also critical if a controller with a built-in or tested profile isn't responding at all while several objects " +
+    "there is work to do, or because it keeps crashing or a request is refused. It is also critical if a controller with a built-in or tested profile isn't responding at all while several objects " +
     "are waiting. The finding is info if the controller is scaled to zero or is not installed. The same goes for an " +
     "operator that has reconciled newer objects but has never written to the waiting one",
   reasons: {

@@ -23,6 +23,7 @@ import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { failedWebhookOf } from "./problems/unreadable-type.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
+import { programStates, type ProgramStates } from "./process/program-ids.ts";
 import { splitType } from "./type-coverage.ts";
 import { buildRows } from "./rows.ts";
 import type { QueryContext } from "./row.ts";
@@ -87,6 +88,10 @@ export class Controllers {
     const wanted: WantedLog[] = [];
     this.#views({ ...this.#buildContext(query, findings), onWantedLog: (log) => void wanted.push(log) });
     return wanted;
+  }
+
+  programStates(): ProgramStates {
+    return programStates(this.#source.leases().items, this.followed.workloads);
   }
 
   /** Whether no controller can have a finding. Much cheaper than a report. */

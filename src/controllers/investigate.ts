@@ -21,7 +21,7 @@ import { explainNoAnswer } from "./causes/unreconciled.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./problems/failing-program.ts";
 import { type ControllerProblem, worstOf } from "./problems/problem.ts";
-import { stopProblem } from "./problems/stopped-process.ts";
+import { stopProblem, withSeverityOfCause } from "./problems/stopped-process.ts";
 import { type ExplainedProblem, needsCause, withCause } from "./problems/with-cause.ts";
 import type { QueryContext, ControllerRow } from "./row.ts";
 import { writeLoop } from "../checks/index.ts";
@@ -71,8 +71,9 @@ export function investigate(
   const candidates = seen
     ? withSeen(seen, ownFaults, { evidence: keptCauses.add(row.name, evidence, program, now), loops, program }, context)
     : ownFaults;
-  const problem = worstOf(candidates.map((one) => one.problem));
-  const worst = candidates.find((one) => one.problem === problem);
+  const chosen = worstOf(candidates.map((one) => one.problem));
+  const worst = candidates.find((one) => one.problem === chosen);
+  const problem = worst && withSeverityOfCause(worst, program, context);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);
   const { pending, line, facts } = worst
     ? { pending: undefined, line: worst.line, facts: describeOther(raised, worst) }

@@ -33,11 +33,11 @@ export const cronJobScheduleDelaySeconds: MetricDefinition<never> = jobDelayHist
   "Time from when a CronJob run was due until its Job was created (upper bound).",
 );
 
-export const controllerStatus: MetricDefinition<"controller" | "program" | "status"> = {
+export const controllerStatus: MetricDefinition<"controller" | "program" | "program_id" | "status"> = {
   name: "stalewatch_controller_status",
   type: "gauge",
   help: "1 for the controller's current status, 0 for all other statuses.",
-  labels: { controller: "open", program: "open", status: CONTROLLER_STATUSES },
+  labels: { controller: "open", program: "open", program_id: "open", status: CONTROLLER_STATUSES },
   stability: "ALPHA",
 };
 
@@ -57,9 +57,16 @@ export const oldestWait: MetricDefinition<"controller"> = {
   stability: "ALPHA",
 };
 
-const findingLabels = { controller: "open", program: "open", check: [noAnswer.id, writeLoop.id] } as const;
+const findingLabels = {
+  controller: "open",
+  program: "open",
+  program_id: "open",
+  check: [noAnswer.id, writeLoop.id],
+} as const;
 
-export const findingSince: MetricDefinition<"controller" | "program" | "check" | "severity" | "cause" | "caused_by"> = {
+export const findingSince: MetricDefinition<
+  "controller" | "program" | "program_id" | "check" | "severity" | "cause" | "caused_by"
+> = {
   name: "stalewatch_controller_finding_since_timestamp_seconds",
   type: "gauge",
   help: "Unix time at which the controller's problem began. Present only while it has a finding that is not silenced.",
@@ -72,11 +79,27 @@ export const findingSince: MetricDefinition<"controller" | "program" | "check" |
   stability: "ALPHA",
 };
 
-export const findingInfo: MetricDefinition<"controller" | "program" | "check" | "message"> = {
+export const findingInfo: MetricDefinition<"controller" | "program" | "program_id" | "check" | "message"> = {
   name: "stalewatch_controller_finding_info",
   type: "gauge",
   help: "Always 1. The message describes the controller's finding.",
   labels: { ...findingLabels, message: "open" },
+  stability: "ALPHA",
+};
+
+export const leaseInfo: MetricDefinition<"namespace" | "owner_name" | "program_id"> = {
+  name: "stalewatch_controller_lease_info",
+  type: "gauge",
+  help: "Always 1. Links a Lease for leader election, by its namespace and name, to the program that holds or last held it.",
+  labels: { namespace: "open", owner_name: "open", program_id: "open" },
+  stability: "ALPHA",
+};
+
+export const removedInfo: MetricDefinition<"program_id"> = {
+  name: "stalewatch_controller_removed_info",
+  type: "gauge",
+  help: "Always 1. Present for each workload of a controller that has been scaled to zero or deleted.",
+  labels: { program_id: "open" },
   stability: "ALPHA",
 };
 
@@ -108,6 +131,8 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   oldestWait,
   findingSince,
   findingInfo,
+  leaseInfo,
+  removedInfo,
   responseSeconds,
   runLatenessSeconds,
 ];

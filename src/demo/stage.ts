@@ -9,6 +9,7 @@ import { Manager, type ManagerOptions } from "../library/manager/index.ts";
 import { startOpenTelemetry } from "../library/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
+import { NAMESPACE } from "./jobs.ts";
 import { jobRunner, RUNNER, runnerProfile, terraformRuns } from "./job-runner.ts";
 import { installReports, OPERATOR_USERS } from "./report-operator.ts";
 import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
@@ -124,7 +125,8 @@ export async function openStage(log: Log, program: string = "stalewatch"): Promi
 
 export function targetOf(name: string, url: string): Target {
   const metrics = new URL(`${url}/metrics`);
-  return { name, address: metrics.href, source: new MetricsEndpoint({ url: metrics }), scope: "all" };
+  const source = new MetricsEndpoint({ url: metrics });
+  return { name, address: metrics.href, source, scope: "all", programId: `${NAMESPACE}/${name}` };
 }
 
 /** Age at which the demo reports a missing image or reconcile. */

@@ -91,7 +91,13 @@ export class ClusterMonitor {
     const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
     if (only !== "cronJobs") features.useControllers();
     const publish: SourceTask["run"] = ({ signal }) =>
-      whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
+      whenAborted(signal).then(
+        publishControllers(
+          env.meter,
+          () => features.controllers({ limit: 1 }).controllers,
+          () => features.useControllers().programStates(),
+        ),
+      );
     this.logs = options.keepLogs || options.alertLogLine ? this.#keepLogs(env) : undefined;
     const optional = [...cronJobs, ...(this.logs ? [this.logs] : []), ...(logs ? [logs] : [])];
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];

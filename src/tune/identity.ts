@@ -1,7 +1,7 @@
 // Tells controllers of the same name apart. A shared Prometheus may hold `orders` from prod and from staging, with the same namespace,
 // job and even instance, and merging the two would hide an overload in one of them.
 import { oneLine } from "../library/base/index.ts";
-import type { PromSeries } from "../lag/targets/index.ts";
+import { type PromSeries, workloadOfPod, workloadOfTarget } from "../lag/targets/index.ts";
 
 type Labels = PromSeries["labels"];
 
@@ -16,12 +16,35 @@ export function identityNames(series: readonly PromSeries[], clusterLabel = "clu
   return [...new Set([clusterLabel, ...found.toSorted(), "namespace", "job"])];
 }
 
-/** Those of the labels that identify a controller. */
+/** Those of the labels that identify a controller, and as `program` its workload, its Service or its job, as in the alerts. */
 export function identityLabels(series: PromSeries, clusterLabel: string | undefined): Labels {
   const { labels } = series;
-  return Object.fromEntries(
-    identityNames([series], clusterLabel).flatMap((name) => (labels[name] ? [[name, labels[name]]] : [])),
-  );
+  const program = workloadOfTarget(labels) ?? labels["job"];
+  const own = identityNames([series], clusterLabel).flatMap((name) => (labels[name] ? [[name, labels[name]]] : []));
+  return { ...Object.fromEntries(own), ...(program && { program }) };
+}
+
+/**
+ * Returns a function that gives the matchers for the controller of one of these series. They only name its workload if another
+ * one in the same scrape job has a queue of that name, as happens when one job scrapes all annotated pods.
+ */
+export function controllerMatchers(all: readonly PromSeries[], names: readonly string[]): (one: PromSeries) => string {
+  const queueOf = ({ labels }: PromSeries): string => matchersOf([...names, "name"], labels);
+  const namesakes = Map.groupBy(all, queueOf);
+  return (one) => {
+    const workloads = new Set(namesakes.get(queueOf(one))?.map(({ labels }) => workloadOfTarget(labels)));
+    const own = workloads.size > 1 ? workloadMatcher(one.labels) : "";
+    return [matchersOf(names, one.labels), own].filter(Boolean).join(",");
+  };
+}
+
+/** A pod's name has as many parts after the workload as those of its other pods, which keeps "orders" from matching "orders-eu". */
+function workloadMatcher(labels: Labels): string {
+  const { pod = "" } = labels;
+  const workload = workloadOfPod(pod);
+  if (workload === undefined) return matchersOf([labels["service"] ? "service" : "pod"], labels);
+  const ending = pod.slice(workload.length).replaceAll(/[^-]+/g, "[^-]+");
+  return `pod=~${JSON.stringify(workload.replaceAll(".", "[.]") + ending)}`;
 }
 
 export function matchersOf(names: readonly string[], labels: Labels): string {

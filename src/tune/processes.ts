@@ -5,7 +5,7 @@
 // assigned once.
 import { oneLine, roundedDuration } from "../library/base/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
-import { identityLabels, identityNames, matchersOf } from "./identity.ts";
+import { controllerMatchers, identityLabels, identityNames, matchersOf } from "./identity.ts";
 import type { PromQuery } from "./reader.ts";
 
 export interface QueryOptions {
@@ -33,11 +33,11 @@ export function keyOf({ name, labels }: Pick<ScrapedQueue, "name" | "labels">): 
 
 /** One queue for all the replicas of each controller. */
 function queuesIn(series: readonly PromSeries[], { selector, clusterLabel }: QueryOptions): readonly ScrapedQueue[] {
-  const identity = identityNames(series, clusterLabel);
+  const matchersFor = controllerMatchers(series, identityNames(series, clusterLabel));
   const queues = series.flatMap((one) => {
     const { name } = one.labels;
     const labels = identityLabels(one, clusterLabel);
-    return name ? { name, labels, selector: [matchersOf(identity, labels), selector].filter(Boolean).join(",") } : [];
+    return name ? { name, labels, selector: [matchersFor(one), selector].filter(Boolean).join(",") } : [];
   });
   return [...new Map(queues.map((queue) => [keyOf(queue), queue])).values()];
 }
@@ -48,6 +48,24 @@ export async function findQueues(options: QueryOptions, marker?: string): Promis
   const ever = (metric: string): string => `last_over_time(${metric}{${selector}}[${Math.ceil(historySeconds)}s])`;
   const marked = marker ? ` and on (${identityNames([], clusterLabel).join(", ")}, instance) ${ever(marker)}` : "";
   return queuesIn(await query(`${ever("workqueue_adds_total")}${marked}`), options);
+}
+
+/** Returns a function that replaces `program` in a queue's labels with the name that its process exports, if there is one. */
+export async function exportedNames({
+  query,
+  selector,
+  clusterLabel,
+}: QueryOptions): Promise<(labels: ScrapedQueue["labels"]) => ScrapedQueue["labels"]> {
+  const series = await query(`stalewatch_program_info{${selector}}`);
+  const byProgram = Map.groupBy(series, (one) => JSON.stringify(identityLabels(one, clusterLabel)));
+  return (labels) => {
+    // Prometheus renames the exported label if the target has one of that name.
+    const all = byProgram
+      .get(JSON.stringify(labels))
+      ?.map((one) => one.labels["exported_program"] ?? one.labels["program"]);
+    const [program, other] = new Set(all);
+    return program && !other ? { ...labels, program } : labels;
+  };
 }
 
 /**

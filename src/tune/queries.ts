@@ -6,7 +6,7 @@
 import { oneLine } from "../library/base/index.ts";
 import type { Inputs, Measurement } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
-import { identityLabels, identityNames, matchersOf } from "./identity.ts";
+import { controllerMatchers, identityLabels, identityNames, matchersOf } from "./identity.ts";
 import { CHECK_TARGET, measureController } from "./measurement.ts";
 import { findQueues, keyOf, missingQueues, type QueryOptions, type ScrapedQueue } from "./processes.ts";
 import { MAX_POINTS, MAX_SCRAPES, memoized, SeriesReader } from "./reader.ts";
@@ -31,11 +31,11 @@ export async function measureWithPrometheus(
   const [first] = replicas;
   if (!first) return { inputs: given, missing: [await explainMissingScrapes(controller, options)] };
   const identity = identityNames(replicas, options.clusterLabel);
-  const count = new Set(replicas.map(({ labels }) => matchersOf(identity, labels))).size;
+  const count = new Set(replicas.map(controllerMatchers(replicas, identity))).size;
   if (count > 1) {
     // A selector without a label also matches the controllers that have it.
     const names = identity.filter((name) => replicas.some(({ labels }) => name in labels));
-    const choices = [...new Set(replicas.map(({ labels }) => matchersOf(names, labels)))].slice(0, 5);
+    const choices = [...new Set(replicas.map(controllerMatchers(replicas, names)))].slice(0, 5);
     const quoted = choices.map((choice) => `'${oneLine(choice)}'`).join(" or ");
     return {
       inputs: given,
@@ -75,13 +75,17 @@ export async function measureTogether(
   const identity = identityNames(current, clusterLabel);
   const byQueue = (series: readonly PromSeries[]): ReadonlyMap<string, readonly PromSeries[]> =>
     Map.groupBy(series, (one) => keyOf({ name: one.labels["name"] ?? "", labels: identityLabels(one, clusterLabel) }));
+  const matchersFor = controllerMatchers(current, identity);
   const replicasByQueue = byQueue(current);
   const scrapesByQueue = byQueue(await query(`${adds}${LAST_SCRAPES}`, current[0]?.samples[0]?.[0]));
   const mostPoints = Math.max(2 * MIN_SCRAPES, Math.floor(MAX_SHARED_SAMPLES / current.length));
   const measure = async (queue: ScrapedQueue): Promise<Measurement> => {
     const { name: controller } = queue;
     const replicas = replicasByQueue.get(keyOf(queue));
-    if (!replicas) return await measureWithPrometheus(controller, given, { ...options, selector: queue.selector });
+    // The shared queries can't tell apart two workloads of one scrape job.
+    const hasNamesake = replicas?.[0] && matchersFor(replicas[0]) !== matchersOf(identity, replicas[0].labels);
+    if (!replicas || hasNamesake)
+      return await measureWithPrometheus(controller, given, { ...options, selector: queue.selector });
     const interval = scrapeInterval(sameInstance(scrapesByQueue.get(keyOf(queue)) ?? [], replicas[0]));
     if (interval === undefined) return { inputs: given, missing: [ONE_SCRAPE] };
     const reader = new SeriesReader({ query, controller, replicas, identity, selector, interval, isShared: true });

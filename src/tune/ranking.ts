@@ -13,6 +13,7 @@ import {
   withProcessPeriod,
 } from "../library/tuning/index.ts";
 import {
+  exportedNames,
   findProcesses,
   findQueues,
   keyOf,
@@ -60,10 +61,11 @@ export async function rankControllers(given: Inputs, options: QueryOptions): Pro
   }
   const members = await measureAll(queues, given, options);
   const processes = (await findProcesses(options)).map((process) => new Set(process.map(keyOf)));
+  const withName = await exportedNames(options);
   const controllers = members.map((member) => {
     const keys = processes.find((process) => process.has(keyOf(member.queue)));
     const process = keys ? members.filter(({ queue }) => keys.has(keyOf(queue))) : [member];
-    return { ...withProcessPeriod(member, process), labels: member.queue.labels };
+    return { ...withProcessPeriod(member, process), labels: withName(member.queue.labels) };
   });
   return { controllers: controllers.toSorted(byHeadroom), leftOut, missing: [] };
 }

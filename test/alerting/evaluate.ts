@@ -12,6 +12,8 @@ export interface Series {
   readonly labels: Labels;
   /** The value during the problem. Undefined means that the series is absent. */
   readonly value: number | undefined;
+  /** Replaces `value` with one that changes. */
+  readonly valueAt?: ((minute: number) => number) | undefined;
   /** The value before and after the problem. */
   readonly healthy?: number | undefined;
   /** Overrides the first minute of the problem, and the first minute after it. */
@@ -178,7 +180,8 @@ function scrapedValues(series: Series, minutes: number): string {
   const { metric, from = START, until = Infinity, isScraped = () => true } = series;
   let total: number | undefined;
   const values = Array.from({ length: minutes + 1 }, (_, minute) => {
-    const value = minute >= from && minute < until && !series.isBreak?.(minute) ? series.value : series.healthy;
+    const isDuring = minute >= from && minute < until && !series.isBreak?.(minute);
+    const value = isDuring ? (series.valueAt?.(minute) ?? series.value) : series.healthy;
     if (total !== undefined) total += value ?? 0;
     if (value === undefined || !isScraped(minute)) return undefined;
     if (total === undefined || minute === series.resetAt) total = 0;

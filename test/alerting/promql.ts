@@ -5,7 +5,7 @@ import { PrometheusMeter } from "../../src/library/telemetry/index.ts";
 import { catalog } from "../../src/sidecar/index.ts";
 
 /** Labels that Prometheus adds to every target. */
-const TARGET_LABELS = ["cluster", "namespace", "job", "instance", "pod"];
+const TARGET_LABELS = ["cluster", "namespace", "job", "instance", "pod", "service"];
 
 interface Selector {
   readonly metric: string;

@@ -9,6 +9,8 @@ export interface RuleCase {
   readonly minutes: readonly [fires: number, ends: number, resolves: number];
   /** The longest gap in all scrapes that the alert outlasts. Defaults to 8, after which StalewatchDown fires. */
   readonly gapMinutes?: number;
+  /** The alert is about one process, so it ends if a new pod replaces that. */
+  readonly endsWithPod?: true;
   /** All labels of the alert, and its texts when it begins to fire. */
   readonly labels: Labels;
   readonly summary: string;

@@ -1,7 +1,7 @@
 import type { RuleFile } from "../../src/alerting/index.ts";
 import { controllerFindingCases } from "./cases/controller-findings.ts";
 import { apiServerCases } from "./cases/api-server.ts";
-import { downCase } from "./cases/availability.ts";
+import { downCase, goneCase, restartingCase } from "./cases/availability.ts";
 import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
@@ -19,6 +19,8 @@ export const cases: readonly RuleCase[] = [
   ...cacheCases,
   ...controllerFindingCases,
   downCase,
+  restartingCase,
+  goneCase,
   ...controllerCases,
   stalledWatchCase,
   laggingWatchCase,
@@ -72,7 +74,17 @@ export function seriesOf({ series, minutes: [, until] }: RuleCase, changes: Chan
     const labels = { job: "stalewatch", instance: "a", ...base[name]?.labels, ...changes[name]?.labels };
     return { ...rest, metric, value, labels };
   });
-  return withDecisions(all);
+  return withDecisions([...all, ...upOf(all)]);
+}
+
+/** Gives each program's target the `up` series that Prometheus adds, unless the case has its own. */
+function upOf(all: readonly Series[]): Series[] {
+  if (all.some(({ metric }) => metric === "up")) return [];
+  const targets = all
+    .filter(({ labels }) => labels["job"] !== "stalewatch")
+    .map(({ labels: { namespace = "", job = "", instance = "", pod = "" } }) => ({ namespace, job, instance, pod }));
+  const distinct = new Map(targets.map((labels) => [JSON.stringify(labels), labels]));
+  return Array.from(distinct.values(), (labels) => ({ metric: "up", labels, value: 1, healthy: 1 }));
 }
 
 export function withLabels(all: readonly Series[], labels: Labels): Series[] {
@@ -114,14 +126,24 @@ function withMinutes(ruleCase: RuleCase, name: string, timed: NonNullable<RuleCa
 /** Returns disruptions that neither interrupt the alert nor raise a second one. */
 export function disruptionsOf(ruleCase: RuleCase): Scenario[] {
   const [fires, ends, resolves] = ruleCase.minutes;
-  const instance = (name: string, isScraped: (minute: number) => boolean): Series[] =>
-    withLabels(seriesOf(ruleCase), { instance: name }).map((series) => ({ ...series, isScraped }));
-  const before = (minute: number): boolean => minute <= fires;
   const { gapMinutes = 8 } = ruleCase;
+  const before = (minute: number): boolean => minute <= fires;
   const after = (minute: number): boolean => minute > fires + gapMinutes;
+  // The first target is down during the gap, until the second one replaces it.
+  const instance = (name: string, isScraped: (minute: number) => boolean): Series[] =>
+    withLabels(seriesOf(ruleCase), { instance: name }).map((series) => {
+      if (series.metric !== "up" || name !== "a") return { ...series, isScraped };
+      return {
+        ...series,
+        isScraped: (minute) => isScraped(minute) || !after(minute),
+        isLost: (minute) => !isScraped(minute),
+      };
+    });
   const disruptions = {
     [`survives a scrape gap of ${gapMinutes} minutes`]: instance("a", (minute) => before(minute) || after(minute)),
-    "survives a restart as a new pod": [...instance("a", before), ...instance("b", after)],
+    ...(!ruleCase.endsWithPod && {
+      "survives a restart as a new pod": [...instance("a", before), ...instance("b", after)],
+    }),
     "survives a restart that resets the counters": instance("a", (minute) => minute !== fires + 1).map((series) => ({
       ...series,
       resetAt: fires + 2,

@@ -4,12 +4,11 @@
 // - Alerts from a program's own metrics, such as WatchStalled, have `namespace`, `job`, `program` and `program_id`.
 //   Those about one controller, such as ControllerStopped, also have `controller`.
 // - The sidecar's cache alerts, such as CacheStalled and CacheLagging, have `target` and `program_id`.
-// - The sidecar's ControllerNotAnswering has `program` and `program_id`, and sometimes `controller` (see below).
+// - The sidecar's ControllerNotAnswering has `program` and `program_id`.
 // - WriteLoop has `program_id`, and has `controller` only if a library reported the loop.
 // - LeaderMissing has the Lease's `namespace` and `owner_name`, and `program_id`. TargetDown has only `target`.
 //
-// The sidecar and Prometheus may know a program by different names, so most rules compare `program_id`, which
-// ../rules/program-ids.ts works out for the sidecar's alerts.
+// The sidecar doesn't know the name that a program exports, so most rules compare `program_id`.
 import { type Matcher, alertNamed, hasSeverity } from "./matchers.ts";
 
 /** An inhibition rule of Alertmanager: while a `source` alert fires, it mutes the `target` alerts that it explains. */
@@ -47,17 +46,20 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed(`(ControllerNotAnswering|${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id"],
   },
-  // ControllerNotAnswering only has a `controller` label if the sidecar's name matched one of a program's controllers,
-  // and not the program itself. Without that label, the page is about the whole program, so it mutes the warnings about
-  // all of its caches and controllers.
   {
-    source: [alertNamed("ControllerNotAnswering"), HAS_PROGRAM, PAGES, ["controller", "!~", ".+"]],
+    source: [alertNamed("ControllerNotAnswering"), HAS_PROGRAM, PAGES],
     target: [alertNamed(`(${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
+    equal: ["program_id"],
+  },
+  // These know that the program should be running, so a warning that it may have been removed on purpose would mislead.
+  {
+    source: [alertNamed("(ControllerDown|ControllerNotAnswering)"), HAS_PROGRAM, NOTIFIES],
+    target: [alertNamed("ControllerGone"), WARNING],
     equal: ["program_id"],
   },
   // A page about one controller only explains that controller's queue and workers. Others may have their own faults.
   {
-    source: [alertNamed("(ControllerStopped|ControllerNotAnswering)"), HAS_PROGRAM, PAGES],
+    source: [alertNamed("ControllerStopped"), HAS_PROGRAM, PAGES],
     target: [alertNamed(`(${OF_IDLE_CONTROLLER})`), WARNING],
     equal: ["program_id", "controller"],
   },

@@ -2,94 +2,100 @@
 // Alertmanager configuration. They match on the cluster's own series, so they can't hide an alert from another cluster.
 //
 // Say the sidecar's requests start failing at 09:00. StalewatchApiServerUnreachable pages at 09:05, and nothing is held back before that,
-// so a blip changes nothing. The sidecar may be the only one that is cut off, so a program is only held back if there is evidence that the
-// fault affects it too. If the API server returns at 09:20, the hold ends at 09:23, and whatever is still broken starts its own wait.
+// so a blip changes nothing. The sidecar may be the only one that is cut off, so programs are only held back if another process fails too,
+// and none succeeds. If the API server returns at 09:20, the hold ends at 09:23, and whatever is still broken starts its own wait.
 import { parseDuration } from "../../library/base/index.ts";
-import { INSTANCE, JOB, LEADER } from "../definitions.ts";
+import { WATCH_CACHE } from "../../library/status/index.ts";
+import { JOB } from "../definitions.ts";
 import { STALE_INFO } from "../own-staleness.ts";
-import { promql } from "../promql.ts";
 import type { AlertRule, Hold, Overrides, Records } from "./definition.ts";
-import { LAST_SEEN, NAMES } from "./identity.ts";
+import { last } from "./lost-scrapes.ts";
 
-export const UNREACHABLE_SECONDS = "stalewatch_api_server_unreachable_seconds";
+export const STALE_ALERT = { name: "StalewatchApiServerStale", for: "2m" } as const;
+export const UNREACHABLE_ALERT = { name: "StalewatchApiServerUnreachable", for: "5m" } as const;
 
-export const SUSTAINED_OUTAGE = "cluster:stalewatch_internal_sustained_outage:timestamp";
-export const SUSTAINED_LAG = "cluster:stalewatch_internal_sustained_lag:group";
-const CUT_OFF = "program:stalewatch_internal_cut_off:group";
-const BEHIND = "program:stalewatch_internal_behind:group";
+const UNREACHABLE = "stalewatch_api_server_unreachable_seconds";
+/** For how long no replica of the sidecar has reached the API server. */
+export const UNREACHABLE_FOR: string = `min by (cluster) (${last(UNREACHABLE)})`;
+/** 1 for each resource type in which the sidecar sees the API server lag. */
+export const API_SERVER_LAGS: string = `stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"}`;
+
+const CUT_OFF = "cluster:stalewatch_internal_cut_off:timestamp";
+const OUTAGE = "cluster:stalewatch_internal_outage:timestamp";
+const BEHIND = "cluster:stalewatch_internal_behind:group";
+const FAULT = "cluster:stalewatch_internal_api_fault:group";
 
 /** Watches need a backoff and a scrape to show that they have recovered. The range also bridges a lost scrape. */
-function untilRecovered(record: string): string {
-  return `last_over_time(${record}[3m])`;
+function untilRecovered(record: string): Hold {
+  return { on: "cluster", series: `last_over_time(${record}[3m])` };
 }
 
 /** For what the sidecar measures, which it can't do while it is cut off. */
-export const SIDECAR_CUT_OFF: Hold = { on: "cluster", series: untilRecovered(SUSTAINED_OUTAGE) };
+export const SIDECAR_CUT_OFF: Hold = untilRecovered(CUT_OFF);
 /** For the sidecar's own watches. */
 export const OWN_JOB_CUT_OFF: Hold = {
   on: JOB,
-  series: `(${UNREACHABLE_SECONDS} and on (cluster) ${SIDECAR_CUT_OFF.series})`,
+  series: `(${UNREACHABLE} and on (cluster) ${SIDECAR_CUT_OFF.series})`,
 };
-export const PROGRAM_CUT_OFF: Hold = { on: "cluster, program_id", series: untilRecovered(CUT_OFF) };
-/** For what the sidecar concludes from caches, all of which follow the API server's. */
-export const CLUSTER_BEHIND: Hold = { on: "cluster", series: untilRecovered(SUSTAINED_LAG) };
-export const PROGRAM_BEHIND: Hold = { on: "cluster, program_id", series: untilRecovered(BEHIND) };
+/** Its value is the time at which the outage began. */
+export const CLUSTER_CUT_OFF: Hold = untilRecovered(OUTAGE);
+/** For what follows from caches, all of which follow the API server's. */
+export const CLUSTER_BEHIND: Hold = untilRecovered(BEHIND);
+/** Either of the last two. Most alerts about a program need just this. */
+export const API_SERVER_FAULT: Hold = untilRecovered(FAULT);
+
+/**
+ * For the alerts that wait only a minute. An API server that freezes stalls every cache after 90 s, so they would page at the same time
+ * as its own alert, before the usual hold begins. This one starts at a minute of lag, and lasts for the first 5 minutes at most.
+ */
+export const LAG_BEGINNING: Hold = {
+  on: "cluster",
+  series: `(
+  stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} > 60
+  and on (cluster) ${API_SERVER_LAGS} == 1
+  unless on (cluster) max_over_time(${API_SERVER_LAGS}[10m] offset 5m) == 1
+)`,
+};
 
 /** Returns the expression of an alert without the series that are held back. */
 export function withHolds(expr: string, holds: readonly Hold[]): string {
-  if (holds.length === 0) return expr;
-  return [promql`(\n  ${expr}\n)`, ...holds.map(({ on, series }) => `unless on (${on}) ${series}`)].join("\n");
+  // `or` binds less tightly than `unless`. A line that isn't indented is outside all parentheses.
+  const operand = holds.length > 0 && /^or /m.test(expr) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
+  return [operand, ...holds.map(({ on, series }) => `unless on (${on}) ${series}`)].join("\n");
 }
-
-/** Finer than the usual evaluation interval, so that a record begins in the same evaluation as its alert. */
-const STEP_SECONDS = 30;
 
 /**
- * Returns a record of `condition` for as long as `alert` pages for it. That mirrors the alert's `for`, because no rule reads `ALERTS`.
- * There is no record if the user has silenced the alert with its severity, since then the symptoms are all that notifies.
+ * Returns the seconds after which an alert notifies. The holds repeat that wait, because no rule reads `ALERTS`. Undefined if the user
+ * has silenced the alert with its severity, since then the symptoms are all that notifies.
  */
-export function whileNotifying(
-  alert: Pick<AlertRule, "name" | "for">,
-  { record, comment, condition }: { record: string; comment: string; condition: string },
-  { severities, durations }: Overrides = {},
-): Records {
+function waitOf(alert: Pick<AlertRule, "name" | "for">, { severities, durations }: Overrides): number | undefined {
   const severity = severities?.get(alert.name);
-  if (severity === "off" || severity === "info") return {};
-  const seconds = parseDuration(durations?.get(alert.name) ?? alert.for) / 1_000;
-  const steps = Math.max(1, Math.ceil(seconds / STEP_SECONDS));
-  return {
-    [record]: `# ${comment}
-${condition}
-and on (cluster) count_over_time((${condition})[${steps * STEP_SECONDS}s:${STEP_SECONDS}s]) >= ${steps}`,
-  };
+  if (severity === "off" || severity === "info") return undefined;
+  return Math.ceil(parseDuration(durations?.get(alert.name) ?? alert.for) / 1_000);
 }
 
-/** A dead process is noticed up to one scrape interval late, and the sidecar takes a moment to call its failures an outage. */
-const SCRAPE_MARGIN_SECONDS = 180;
+/** The range has to reach back to the last scrape before the lag, at the usual interval of a minute. */
+const SCRAPE_SECONDS = 30;
 
-export const cutOffRecords: Records = {
-  [CUT_OFF]: `# The programs that a sustained outage affects too: a library says so, or all of their requests fail. A program
-# that loses its lease exits, so if nobody holds any of the cluster's leases, those that ran before the outage count too.
-group by (cluster, program_id) (
-  ${NAMES} and on (${INSTANCE}) (
-    ${STALE_INFO}{reason=~"unreachable|server_error"}
-    or increase(rest_client_requests_total{code=~"<error>|5.."}[3m]) > 0
-      unless on (${INSTANCE}) increase(rest_client_requests_total{code=~"2.."}[3m]) > 0
-  )
-  and on (cluster) ${SUSTAINED_OUTAGE}
-  unless on (${INSTANCE}) ${UNREACHABLE_SECONDS}
-  or ${LAST_SEEN} > on (cluster) group_left () (${SUSTAINED_OUTAGE} - ${SCRAPE_MARGIN_SECONDS})
-    and on (cluster) count by (cluster) (group by (cluster, namespace, name) (max_over_time(${LEADER}[6h]) == 1)) > 1
-    unless on (cluster) ${LEADER} == 1
-)`,
-};
-
-export const behindRecords: Records = {
-  [BEHIND]: `# The programs that a sustained lag of the API server affects: all but those whose library reports another fault,
-# such as a missing permission.
-group by (cluster, program_id) (${NAMES})
-and on (cluster) ${SUSTAINED_LAG}
-unless on (cluster, program_id) (
-  ${NAMES} and on (${INSTANCE}) ${STALE_INFO}{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"}
-)`,
-};
+export function holdRecords(overrides: Overrides = {}): Records {
+  const [outageWait, lagWait] = [UNREACHABLE_ALERT, STALE_ALERT].map((alert) => waitOf(alert, overrides));
+  return {
+    ...(outageWait !== undefined && {
+      [CUT_OFF]: `# Since when the sidecar has been cut off, once StalewatchApiServerUnreachable has paged for it.
+time() - (${UNREACHABLE_FOR} > ${outageWait})`,
+    }),
+    [OUTAGE]: `# The same, if the sidecar isn't the only one: another process reports failed requests, and none reports a success.
+${CUT_OFF}
+and on (cluster) (
+  (${STALE_INFO}{reason=~"unreachable|server_error"} or rate(rest_client_requests_total{code=~"<error>|5.."}[3m]) > 0)
+  unless on (cluster, job) ${UNREACHABLE}
+)
+unless on (cluster) rate(rest_client_requests_total{code=~"2.."}[3m]) > 0`,
+    ...(lagWait !== undefined && {
+      [BEHIND]: `# The clusters in which the sidecar has seen the API server lag for long enough that StalewatchApiServerStale has paged.
+group by (cluster) (min_over_time(${API_SERVER_LAGS}[${lagWait + SCRAPE_SECONDS}s]) == 1)`,
+    }),
+    [FAULT]: `# The clusters whose API server has paged for a fault that affects every program. Their alerts wait until it's over.
+${OUTAGE} or ${BEHIND}`,
+  };
+}

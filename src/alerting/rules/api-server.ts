@@ -1,18 +1,11 @@
 import { WATCH_CACHE } from "../../library/status/index.ts";
 import { promql, recentIncrease, relabel } from "../promql.ts";
-import {
-  behindRecords,
-  cutOffRecords,
-  SUSTAINED_LAG,
-  SUSTAINED_OUTAGE,
-  UNREACHABLE_SECONDS,
-  whileNotifying,
-} from "./api-server-faults.ts";
-import { type Hold, listTemplate, type Overrides, type Records, type RuleGroup } from "./definition.ts";
-import { fromSidecar, last } from "./lost-scrapes.ts";
+import { API_SERVER_LAGS, holdRecords, STALE_ALERT, UNREACHABLE_ALERT, UNREACHABLE_FOR } from "./api-server-faults.ts";
+import { listTemplate, type RuleGroup } from "./definition.ts";
+import { fromSidecar } from "./lost-scrapes.ts";
 
 /** The resource types in which the sidecar sees the API server lag. */
-export const LAGGING_API_SERVER: string = `${fromSidecar(`stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"}`)} == 1`;
+export const LAGGING_API_SERVER: string = `${fromSidecar(API_SERVER_LAGS)} == 1`;
 
 const STALE = "resource:apiserver_stale_cache:group";
 const READS = "apiserver_watch_cache_consistent_read_total";
@@ -21,42 +14,8 @@ const FAILED = `${CHECKS}{status="failure"}`;
 const LATE_READS = "resource:apiserver_late_reads:group";
 const FAILED_CHECKS = "resource:apiserver_failed_checks:group";
 
-/**
- * For the alerts that wait only a minute. An API server that freezes stalls every cache after 90 s, so they would page at the same time
- * as its own alert, before the usual hold begins. This one starts at a minute of lag, and lasts for the first 5 minutes at most.
- */
-export const LAG_BEGINNING: Hold = {
-  on: "cluster",
-  series: `(
-  stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} > 60
-  and on (cluster) stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"} == 1
-  unless on (cluster) last_over_time(${STALE}[10m] offset 5m)
-)`,
-};
-
 function readsOf(counter: string): string {
   return promql`max by (cluster, instance, resource) (sum without (group, success, fallback) (\n  ${recentIncrease(counter, 2)}\n))`;
-}
-
-const STALE_ALERT = { name: "StalewatchApiServerStale", for: "2m" } as const;
-const UNREACHABLE_ALERT = { name: "StalewatchApiServerUnreachable", for: "5m" } as const;
-
-const OUTAGE: string = `min by (cluster) (${last(UNREACHABLE_SECONDS)}) > 0`;
-
-/** A cache that differs from etcd is replaced at once, so it explains no lasting symptom. */
-function sustainedLag(overrides?: Overrides): Records {
-  const comment = "The clusters whose API server has lagged for long enough to raise the next alert.";
-  const condition = `group by (cluster) (${STALE}{problem="lags"})`;
-  return { ...whileNotifying(STALE_ALERT, { record: SUSTAINED_LAG, comment, condition }, overrides), ...behindRecords };
-}
-
-function sustainedOutage(overrides?: Overrides): Records {
-  const comment = "When the outage began, once it has lasted long enough to raise the next alert.";
-  const condition = `time() - (${OUTAGE})`;
-  return {
-    ...whileNotifying(UNREACHABLE_ALERT, { record: SUSTAINED_OUTAGE, comment, condition }, overrides),
-    ...cutOffRecords,
-  };
 }
 
 /** Alerts for an API server that is unreachable, or whose watch cache, which feeds all other caches, is stale. */
@@ -88,8 +47,6 @@ group by (cluster, resource, problem) (
     {
       ...STALE_ALERT,
       severity: "critical",
-      records: sustainedLag(),
-      recordsWith: sustainedLag,
       expr: `max by (cluster) (
   stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
   or ${STALE}
@@ -104,9 +61,9 @@ group by (cluster, resource, problem) (
     {
       ...UNREACHABLE_ALERT,
       severity: "critical",
-      records: sustainedOutage(),
-      recordsWith: sustainedOutage,
-      expr: OUTAGE,
+      records: holdRecords(),
+      recordsWith: holdRecords,
+      expr: `${UNREACHABLE_FOR} > 0`,
       when: "the API server isn't responding to the sidecar, or only returns server errors",
       why: "It doesn't fire as long as at least one sidecar replica gets responses.",
       summary: "Stalewatch cannot reach the API server",

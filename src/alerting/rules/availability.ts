@@ -1,32 +1,35 @@
-// Alerts when a program has no working replica.
+// Alerts when an operator has no working replica, keeps restarting, or has disappeared.
 //
 // `up` alone isn't enough: a standby is up while nobody holds the lease, and a crashing pod is up between crashes. So
-// each process gets a health score, and the alert fires if even the best one is below 3. A program that was scaled to
-// zero also has no replicas, so another rule records which ones should be running.
-import { crashLoops, INSTANCE, JOB, LEADER, PROGRAM_IN_JOB, PROGRAM_INFO, scraped, WORKERS } from "../definitions.ts";
-import { promql } from "../promql.ts";
-import { PROGRAM_CUT_OFF } from "./api-server-faults.ts";
-import type { RuleGroup } from "./definition.ts";
-import { ABOUT_PROGRAM, LAST_SEEN, NAMES, PROCESSES, PROGRAM_NAME } from "./identity.ts";
+// each process gets a health score, and the alert fires if even the best one is below 3. A dead process exports nothing,
+// so other rules remember which targets were operators, for as long as those targets exist.
+import { INSTANCE, JOB, LEADER, PROGRAM_INFO, WORKERS } from "../definitions.ts";
+import { OWN_STATE } from "../own-staleness.ts";
+import { CLUSTER_CUT_OFF } from "./api-server-faults.ts";
+import { KNOWN_CAUSE } from "./controller-findings.ts";
+import type { AlertRule, RuleGroup } from "./definition.ts";
+import { ABOUT_PROGRAM, NAMES, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
 
-/**
- * How long a program without an `up` series counts as down after its last sample. After that, we assume that it was
- * removed.
- */
-const VANISHED_MINUTES = 60;
-
+const OPERATORS = "instance:stalewatch_internal_operator:timestamp";
+export const KNOWN = "instance:stalewatch_internal_known:timestamp";
+export const EXPECTED = "instance:stalewatch_internal_expected:timestamp";
 const CRASHING = "instance:stalewatch_internal_crashing:group";
 const HEALTH = "instance:stalewatch_internal_health:score";
-const EXPECTED = "program:stalewatch_internal_expected:group";
+const RESTARTS = "instance:stalewatch_internal_restart:timestamp";
 
-/** Alerts if a program that uses a library or controller-runtime is down, keeps crashing or has no leader, unless it has no pods. */
-export const availabilityRules: RuleGroup = {
-  name: "stalewatch.availability",
+const START = "process_start_time_seconds";
+/** Two scrape jobs may reach different ports of one workload, so each job is judged separately. */
+const WORKLOAD = "cluster, job, program_id";
+const LIST_PODS = "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}";
+
+/** A dead process is noticed up to one scrape interval late, and the sidecar takes a moment to call its failures an outage. */
+const SCRAPE_MARGIN_SECONDS = 180;
+
+const controllerDown: AlertRule = {
+  name: "StalewatchControllerDown",
+  severity: "critical",
   records: {
-    [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
-# doesn't export its start time, repeated outages count as restarts.
-${crashLoops(scraped())}`,
     [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
 # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
 3 * ${NAMES} and on (${INSTANCE}) (
@@ -35,54 +38,102 @@ ${crashLoops(scraped())}`,
     unless on (${INSTANCE}) ${CRASHING}
   )
 )
-or 2 * ${NAMES}
-  and on (${INSTANCE}) ${CRASHING}
-or 1 * ${NAMES}
-  and on (${INSTANCE}) ${LEADER}
-or 3 * ${NAMES}
-  and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS})`,
-    [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its
-# targets is down or crashing, or all targets of its job are down, or of its workload in a shared job. It also counts
-# for an hour if its job has a new target that has never responded, or if it pushes its metrics and so has no target. Without
-# an exported name, that only holds while no known workload or library is left in its job. A program that was scaled to
-# zero doesn't count.
-group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
-  ${LAST_SEEN}
-    and on (${PROGRAM_IN_JOB}) ${NAMES}
-  or ${LAST_SEEN}
-    and on (${INSTANCE}) (up == 0 or ${CRASHING})
-  or ${LAST_SEEN} and on (${JOB}, workload) (
-    max by (${JOB}) (up) == 0
-    or max by (${JOB}, workload) (${PROCESSES}{workload!=""}) == 0
-  )
-  or ${LAST_SEEN} > time() - ${VANISHED_MINUTES * 60}
-    unless on (${JOB}) (
-      last_over_time(up[${VANISHED_MINUTES + 5}m]) unless on (${JOB})
-        (up == 0 unless on (${INSTANCE}) (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
-    )
-    unless on (${JOB}, exported) group by (${JOB}) (
-      ${PROGRAM_INFO}
-      or ${LAST_SEEN} and on (${JOB}, workload) ${PROCESSES}{workload!=""}
-    )
-))`,
+or 2 * ${NAMES} and on (${INSTANCE}) ${CRASHING}
+or 1 * ${NAMES} and on (${INSTANCE}) ${LEADER}
+or 3 * ${NAMES} and on (${INSTANCE}) ${OPERATORS}`,
   },
-  alerts: [
-    {
-      name: "StalewatchControllerDown",
-      severity: "critical",
-      expr: `${EXPECTED} * on (${PROGRAM_IN_JOB}) group_left () max by (${PROGRAM_IN_JOB}) (
-  ${recent(HEALTH)}
+  expr: `max by (${ABOUT_PROGRAM}) (
+  ${recent(HEALTH)} and on (${WORKLOAD}, program) ${EXPECTED}
   or 0 * ${EXPECTED}
 ) < 3`,
-      // Longer than a rollout, and than the sidecar needs to report the same program.
-      for: "10m",
-      heldBy: [PROGRAM_CUT_OFF],
-      when: "every replica of a program is down, in a crash loop, or not the leader",
-      why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
-      summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
-      description:
-        "{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a replica recovers.",
-      next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
+  // Longer than a rollout, and than the sidecar needs to report the same program.
+  for: "10m",
+  // A program that loses its lease exits. One that was already dead when the outage began keeps its alert.
+  heldBy: [
+    {
+      on: "cluster, program_id",
+      series: `(${KNOWN} > on (cluster) group_left () (${CLUSTER_CUT_OFF.series} - ${SCRAPE_MARGIN_SECONDS}))`,
     },
   ],
+  when: "every replica of a program is down, in a crash loop, or not the leader",
+  why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
+  summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
+  description: `${KNOWN_CAUSE}{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a replica recovers.`,
+  next: LIST_PODS,
+};
+
+const controllerRestarting: AlertRule = {
+  name: "StalewatchControllerRestarting",
+  severity: "warning",
+  records: {
+    [RESTARTS]: `# The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just lost the
+# API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
+max by (${INSTANCE}, pod) (
+  ${START} and timestamp(${START}) - ${START} > 300 < 900
+  and changes(${START}[30m]) > 0
+  and on (${INSTANCE}) (${NAMES} and on (${WORKLOAD}) ${OPERATORS})
+)
+unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0`,
+  },
+  expr: `max by (${ABOUT_PROGRAM}) (
+  (changes(${RESTARTS}[6h]) + 1 and last_over_time(${RESTARTS}[2h]))
+    * on (${INSTANCE}, pod) group_left (program, program_id) ${NAMES}
+) >= $threshold`,
+  threshold: { value: 3, unit: "count" },
+  for: "1m",
+  when: "an operator's process has restarted as many times in 6 hours as the threshold, most recently within 2 hours",
+  why: "It catches crashes that are too far apart for StalewatchControllerDown, and ends when the pod is replaced.",
+  summary: `${PROGRAM_NAME} keeps restarting`,
+  description: `${KNOWN_CAUSE}It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory leak and a lost lease. To see why, run kubectl logs POD --previous.`,
+  next: LIST_PODS,
+};
+
+const controllerGone: AlertRule = {
+  name: "StalewatchControllerGone",
+  severity: "warning",
+  expr: `group by (${ABOUT_PROGRAM}) (
+  last_over_time(${EXPECTED}[1h])
+  unless on (cluster, program_id) ${NAMES}
+  unless on (cluster, namespace, program) ${NAMES}
+  unless on (${INSTANCE}, pod) up
+)`,
+  // Longer than a rollout or a move to another node.
+  for: "10m",
+  heldBy: [
+    CLUSTER_CUT_OFF,
+    { on: "cluster, program_id", series: "last_over_time(stalewatch_controller_removed_info[1h])" },
+  ],
+  when: "an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to zero or deleted",
+  why: "A pod that can't be scheduled has no address, and so no target. An operator isn't gone while its workload, its name or its target is still there. The alert ends after an hour, because the operator may have been removed on purpose.",
+  summary: `${PROGRAM_NAME} has disappeared`,
+  description: `${KNOWN_CAUSE}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, even if the operator is still missing.`,
+  next: LIST_PODS,
+};
+
+export const availabilityRules: RuleGroup = {
+  name: "stalewatch.availability",
+  records: {
+    [OPERATORS]: `# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the time.
+time() * ${NAMES}
+and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS} or ${OWN_STATE})
+unless on (${INSTANCE}) stalewatch_check_threshold_seconds`,
+    [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
+# doesn't export its start time, repeated outages count as restarts.
+changes(${START}[20m]) > 1 and timestamp(${START}) - ${START} < 300
+or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
+  unless on (${INSTANCE}) ${START}`,
+    [KNOWN]: `# When each operator process was last seen, under its latest name. It's forgotten a day after the next rule drops it.
+topk by (${INSTANCE}) (1,
+  last_over_time(${OPERATORS}[1h])
+  or last_over_time(${EXPECTED}[1d])
+)`,
+    [EXPECTED]: `# The operator processes that should be running: those that are still a target, and the last one of a workload
+# whose new pods have never worked.
+${KNOWN} and on (${INSTANCE}, program_id) ${NAMES}
+or ${KNOWN} and on (${INSTANCE}) ${CRASHING} and on (${INSTANCE}) up
+or topk by (${WORKLOAD}) (1, ${KNOWN})
+  and on (${WORKLOAD}) ${NAMES}
+  unless on (${WORKLOAD}) ${OPERATORS}`,
+  },
+  alerts: [controllerDown, controllerRestarting, controllerGone],
 };

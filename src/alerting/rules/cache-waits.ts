@@ -6,22 +6,22 @@
 import { ADVICE } from "../../library/cache/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../lag/targets/index.ts";
 import { INSTANCE, queueAsController, RECONCILES } from "../definitions.ts";
-import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
+import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT } from "../own-staleness.ts";
 import { promql, withLabel } from "../promql.ts";
-import { PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
+import { API_SERVER_FAULT, CLUSTER_BEHIND } from "./api-server-faults.ts";
 import { type AlertRule, ofResource, type Overrides, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { ofAlerted, perProgram, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
+import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, withProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
-export const SKIPS = "controller:stale_sync_skips:total";
+const SKIPS = "controller:stale_sync_skips:total";
 /** Recorded by the sidecar's rules. */
-export const FRESH_CONTROLLERS = "controller:stalewatch_internal_fresh:group";
+export const FRESH_CACHES = "cache:stalewatch_internal_fresh:max5m";
+const READ_WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
 
 const ATTEMPTS = "controller:stalewatch_internal_attempts:total";
 const RECENT_SHARE = "controller:stalewatch_internal_skipped:ratio3m";
 const USUAL_SHARE = "controller:stalewatch_internal_skipped:ratio15m";
-const LATE_CACHES = "cache:stalewatch_internal_late:group";
 const RECENT_READ_WAIT = "instance:stalewatch_internal_read_wait:mean4m";
 const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait:mean15m";
 
@@ -53,28 +53,27 @@ function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }
   unless max_over_time(count_over_time((${recent} > $threshold)[450s:1m])[15m:1m]) >= 8`;
 }
 
-/**
- * Either measure counts, because each underestimates: scrapes miss the end of a wait, and the mean includes short
- * waits.
- */
-const LONG_WAITS: string = `
-  increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > ${BUDGET_SECONDS}
-  or max_over_time(${LONGEST_WAIT}[3m]) > ${BUDGET_SECONDS}
-`;
+/** The programs with a fresh cache, unless the sidecar doubts one of a type for which reconciles are skipped. */
+const UNLESS_FRESH: string = `
+  unless on (cluster, program_id) (
+    ${FRESH_CACHES} == 1
+    unless on (cluster, program_id) (${FRESH_CACHES} == 0 and on (cluster, resource) ${SKIPS})
+  )`;
 
 function skippingControllers(overrides: Overrides = {}): string {
-  const unlessFresh = overrides.controllerOnly ? "" : ` unless on (${IN_PROCESS}) ${FRESH_CONTROLLERS}`;
-  const shares = promql`(
-  ${RECENT_SHARE} and on (${IN_PROCESS})
-    (increase(stale_sync_skips_total[5m]) > 0
-    and on (${INSTANCE}, resource) ${LATE_CACHES})
-  or (
-    ${RECENT_SHARE} > $threshold
-      and ${USUAL_SHARE}
-    or ${recurring(USUAL_SHARE, RECENT_SHARE, 15, overrides)}
-  )${unlessFresh}
+  const late = `(${RECENT_SHARE} and on (${IN_PROCESS}) (
+  increase(stale_sync_skips_total[5m]) > 0
+  and on (${INSTANCE}, resource) ${last(LATE_WRITE)} > ${BUDGET_SECONDS}
+))`;
+  const frequent = promql`(
+  ${RECENT_SHARE} > $threshold
+    and ${USUAL_SHARE}
+  or ${recurring(USUAL_SHARE, RECENT_SHARE, 15, overrides)}
 )`;
-  return `round(${perProgram("max", shares, "controller")}, 0.01)`;
+  return promql`round(max by (${CONTROLLER}) (
+  ${withProgram(late)}
+  or ${withProgram(frequent) + (overrides.controllerOnly ? "" : UNLESS_FRESH)}
+), 0.01)`;
 }
 
 const staleSkips: AlertRule = {
@@ -92,17 +91,13 @@ ${skippedShare("3m", 0)}`,
     [USUAL_SHARE]: `# The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag instead.
 ${skippedShare("15m", 10)}
 unless on (${IN_PROCESS}) ${last(LONGEST_WAIT)}`,
-    [LATE_CACHES]: promql`# The caches that get their program's own writes over ${BUDGET_SECONDS} s late, according to a Stalewatch library.
-# client-node informers don't always measure that, so there a wait of that length counts instead.
-${last(LATE_WRITE)} > ${BUDGET_SECONDS}
-or ${withoutLateWrites(LONG_WAITS).replaceAll(" unless", "\n  unless")}`,
   },
   expr: skippingControllers(),
   exprWith: skippingControllers,
   // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a stale cache.
   threshold: { value: 0.55, unit: "share" },
   for: "6m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [CLUSTER_BEHIND],
   when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late, or the share of skipped reconciles exceeds the threshold and the cache's lag isn't measured`,
   why: "Even a healthy controller skips a reconcile when another event arrives before its own write does. The share is therefore ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
@@ -148,7 +143,7 @@ ${orNative(
   exprWith: waitingReads,
   threshold: { value: 0.25, unit: "seconds" },
   for: "7m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
   why: "The second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a single spike doesn't count.",
   summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,

@@ -1,13 +1,10 @@
 import { LAG_BUDGET_MS } from "../../library/controller/index.ts";
 import { WATCH_CACHE } from "../../library/status/index.ts";
-import { INSTANCE } from "../definitions.ts";
-import { LONGEST_WAIT } from "../own-staleness.ts";
-import { promql, relabel } from "../promql.ts";
-import { LAG_BEGINNING, LAGGING_API_SERVER } from "./api-server.ts";
-import { CLUSTER_BEHIND, SIDECAR_CUT_OFF } from "./api-server-faults.ts";
-import { FRESH_CONTROLLERS, SKIPS } from "./cache-waits.ts";
+import { promql } from "../promql.ts";
+import { LAGGING_API_SERVER } from "./api-server.ts";
+import { CLUSTER_BEHIND, LAG_BEGINNING, SIDECAR_CUT_OFF } from "./api-server-faults.ts";
+import { FRESH_CACHES } from "./cache-waits.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
-import { withProgram } from "./identity.ts";
 import { fromSidecar, last } from "./lost-scrapes.ts";
 import { TARGET_IDS, withProgramId } from "./program-ids.ts";
 
@@ -17,11 +14,6 @@ const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagg
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
 const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
-const FRESH_CACHES = "cache:stalewatch_internal_fresh:max5m";
-const SKIPPED_CACHES = "cache:stalewatch_internal_skipped:group";
-
-/** The range bridges a restart of the sidecar. */
-const FRESH = 'max_over_time(stalewatch_cache_state{state="fresh"}[5m])';
 
 /** Adds `program_id` to an operand with the labels of a target. */
 function ofTarget(operand: string): string {
@@ -38,22 +30,10 @@ function ofCaches(states: string, range: string): string {
 export const cacheRules: RuleGroup = {
   name: "stalewatch.caches",
   records: {
-    [FRESH_CACHES]: promql`# 1 if the sidecar has found a cache of a scraped program fresh, and otherwise 0. It knows the program by the
-# target, or by the name of the informers, as in kube-controller-manager.
+    [FRESH_CACHES]: `# 1 if the sidecar has recently found a program's cache fresh, and otherwise 0. StalewatchStaleSkips reads it.
 max by (cluster, program_id, resource) (
-  (${FRESH} or ${relabel(`max by (cluster, name, resource) (${FRESH})`, ["target", "$1", "name", "(.+)"])})
-  * on (cluster, target) group_left (program_id) (${TARGET_IDS})
-)`,
-    [SKIPPED_CACHES]: promql`# The caches for which each controller counts skipped reconciles, unless a Stalewatch library measures them.
-${withProgram(`group by (${INSTANCE}, controller, resource) (${last(SKIPS)})`)}
-unless on (${INSTANCE}, controller) ${LONGEST_WAIT}`,
-    [FRESH_CONTROLLERS]: `# The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
-# doubts none of the caches that they skip for.
-group by (${INSTANCE}, controller) (
-  ${SKIPPED_CACHES} and on (cluster, program_id) ${FRESH_CACHES} == 1
-)
-unless on (${INSTANCE}, controller) (
-  ${SKIPPED_CACHES} and on (cluster, program_id, resource) ${FRESH_CACHES} == 0
+  max_over_time(stalewatch_cache_state{state="fresh"}[5m])
+    * on (cluster, target) group_left (program_id) topk by (cluster, target) (1, ${TARGET_IDS})
 )`,
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
 max by (cluster, target) ${fromSidecar(LAGGING)}`,

@@ -1,7 +1,6 @@
-import { CLUSTER_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
-import { askSidecar, listTemplate, type RuleGroup } from "./definition.ts";
+import { API_SERVER_FAULT } from "./api-server-faults.ts";
+import { askSidecar, listTemplate, lookUp, type RuleGroup } from "./definition.ts";
 import { fromSidecar } from "./lost-scrapes.ts";
-import { withProgramId } from "./program-ids.ts";
 
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 export const LOOPING = "program:stalewatch_internal_looping_since:min";
@@ -20,29 +19,31 @@ export function findingMessages(check: string): string {
   return listTemplate(query, "controller", { item: "{{ .Labels.controller }}: {{ .Labels.message }}", after: ". " });
 }
 
+/**
+ * Opens the text of an alert from a program's own metrics with what the sidecar knows, such as a memory limit. Alertmanager
+ * lists those alerts before the sidecar's, so this is what makes a notification lead with the cause.
+ */
+export const KNOWN_CAUSE: string = `{{ range ${lookUp('topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})')} }}{{ .Labels.message }}. {{ end }}`;
+
 /** Alerts for controllers in any language that do not react to their objects. There is one per program. */
 export const controllerFindingRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {
     [UNRECONCILED]: `# Since when each controller has not answered, unless that is the effect of another finding.
-min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check="no-answer", caused_by="", severity!="info"}`)}`,
+min by (cluster, program, program_id, controller, severity) ${fromSidecar(`${FINDING}{check="no-answer", caused_by="", severity!="info"}`)}`,
     [LOOPING]: `# Since when the sidecar has seen a write loop in each program.
-${withProgramId(`min by (cluster, program) ${LOOPS}`, "program", LOOPS)}`,
+min by (cluster, program, program_id) ${LOOPS}`,
   },
   alerts: [
     {
       name: "StalewatchControllerNotAnswering",
-      expr: withProgramId(
-        `(time() - min by (cluster, program, severity) (
+      expr: `time() - min by (cluster, program, program_id, severity) (
   ${UNRECONCILED}{severity="critical"}
   or ${UNRECONCILED} unless on (cluster, program) ${UNRECONCILED}{severity="critical"}
-))`,
-        "controller",
-        UNRECONCILED,
-      ),
+)`,
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
-      heldBy: [PROGRAM_CUT_OFF, CLUSTER_BEHIND],
+      heldBy: [API_SERVER_FAULT],
       when: "a controller has no leader or no ready pod, or isn't responding to waiting objects",
       why: "There is one alert per program, at the highest severity among its controllers.",
       summary: "{{ $labels.program }} is not responding",

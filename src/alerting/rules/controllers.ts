@@ -1,7 +1,8 @@
 import { THROTTLED_SHARE } from "../../library/tuning/index.ts";
 import { INSTANCE, LEADER, queueAsController, RECONCILES, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
-import { PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
+import { API_SERVER_FAULT } from "./api-server-faults.ts";
+import { KNOWN_CAUSE } from "./controller-findings.ts";
 import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
@@ -46,13 +47,12 @@ max by (${SAME_CONTROLLER}) (${withProgramId(`(
   expr: `sum by (${CONTROLLER}) (${DEPTH})
 and on (${SAME_CONTROLLER}) ${IDLE}`,
   for: "10m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
   why: "By default, the alert fires 20 minutes after the last reconcile.",
   summary: `${NAME} has stopped working`,
-  description:
-    "{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.",
-  next: "Save its log, and restart the process.",
+  description: `${KNOWN_CAUSE}{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.`,
+  next: "Read its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart the process.",
 };
 
 const workerHung: AlertRule = {
@@ -61,7 +61,7 @@ const workerHung: AlertRule = {
   expr: `${perProgram("max", queueAsController(last("workqueue_longest_running_processor_seconds")), "controller")} > $threshold`,
   threshold: { value: 900, unit: "seconds" },
   for: "10m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "one reconcile has run for longer than the threshold",
   why: "By default, the alert fires 25 minutes after the reconcile began.",
   summary: `${NAME} has a hung worker`,
@@ -100,7 +100,7 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
 )`,
   threshold: { value: 20, unit: "count" },
   for: "8m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
   why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
@@ -153,7 +153,7 @@ unless on (${SAME_CONTROLLER})
   threshold: { value: 0.1, unit: "share" },
   // Errors count for 15 minutes, so this is longer than those of a fault that is too short to count as steady.
   for: "22m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or every reconcile is failing",
   why: "The share excludes conflicts that a retry resolves. If the program doesn't count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s apart, so the second condition looks back an extra 4 minutes.",
   summary: `${NAME} keeps failing`,

@@ -7,10 +7,15 @@ import { ADVICE } from "../../library/cache/index.ts";
 import { INSTANCE } from "../definitions.ts";
 import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
 import { adviceFor, STALLED_REASONS } from "../stale-reasons.ts";
-import { LAG_BEGINNING } from "./api-server.ts";
-import { OWN_JOB_CUT_OFF, PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
-import { type AlertRule, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
-import { ofAlerted, perProgram, PROGRAM_NAME } from "./identity.ts";
+import {
+  API_SERVER_FAULT,
+  CLUSTER_BEHIND,
+  CLUSTER_CUT_OFF,
+  LAG_BEGINNING,
+  OWN_JOB_CUT_OFF,
+} from "./api-server-faults.ts";
+import { type AlertRule, type Hold, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
+import { NAMES, ofAlerted, perProgram, PROGRAM_NAME } from "./identity.ts";
 import { last, recent } from "./lost-scrapes.ts";
 
 const NAMED_CACHE = "cache:stalewatch_internal_worst:rank";
@@ -81,6 +86,16 @@ const STEPS: readonly string[] = STALLED_REASONS.map(
   (reason) => `if eq $reason "${reason}" }}${adviceFor(reason)}${reason === "silent" ? HOW_TO_TELL : ""}`,
 );
 
+/** A stale API server doesn't explain a reason such as a missing permission, so that still pages. */
+const PROGRAM_BEHIND: Hold = {
+  on: "cluster, program_id",
+  series: `(
+  ${NAMES} and on (cluster) ${CLUSTER_BEHIND.series}
+  unless on (cluster, program_id) (${NAMES} and on (${INSTANCE})
+    ${STALE_INFO}{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
+)`,
+};
+
 /** It also covers `never_synced`, because a restart turns a stalled cache into that state while the fault is the same. */
 const watchStalled: AlertRule = {
   name: "StalewatchWatchStalled",
@@ -98,7 +113,7 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   threshold: { value: STALLED_SECONDS, unit: "seconds" },
   // Long enough that a cache that heals within 2 minutes doesn't page. A lasting stall still notifies within 3 minutes.
   for: "1m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
+  heldBy: [CLUSTER_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
   why: "To keep a brief stall from paging, each sample counts for just 57 s, and missed scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own, the state must last for several minutes (the last branch of the expression).",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
@@ -121,7 +136,7 @@ const watchLagging: AlertRule = {
 )`,
   ),
   for: "7m",
-  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT],
   when: "a program reports a cache as lagging, continuously or repeatedly",
   why: "The condition clears as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
@@ -142,7 +157,7 @@ const watchFailing: AlertRule = {
   ),
   threshold: { value: 5, unit: "count" },
   for: "15m",
-  heldBy: [PROGRAM_CUT_OFF, OWN_JOB_CUT_OFF, PROGRAM_BEHIND],
+  heldBy: [API_SERVER_FAULT, OWN_JOB_CUT_OFF],
   when: "a cache's lists or watches fail more times in 10 minutes than the threshold allows",
   why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has already recovered once within 20 minutes.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
@@ -169,7 +184,7 @@ const eventsLost: AlertRule = {
   expr: lostEvents(),
   exprWith: lostEvents,
   for: "1m",
-  heldBy: [PROGRAM_BEHIND],
+  heldBy: [CLUSTER_BEHIND],
   when: "a recent relist found changes that a healthy-looking watch had missed",
   why: "Only relists that verify the cache count, because all other relists happen after a known gap in the watch.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,

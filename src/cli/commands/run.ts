@@ -21,15 +21,16 @@ export const command: Command<RunSettings & ConnectionSettings> = {
     await using cluster = await loadCommandCluster(settings, log);
     // The saved state is compared with the time as soon as it's loaded.
     await readTime(cluster, stop);
+    const ownPod = cluster.source === "pod" ? { namespace: cluster.namespace, name: hostname() } : undefined;
     const sidecar = new Sidecar({
       ...settings,
       ...settings.owners,
       metricsBindAddress: metricsAddress(settings, cluster),
-      targets: openTargets(settings, cluster),
+      targets: openTargets(settings, cluster, ownPod),
       stateConfigMap: settings.stateConfigMap
         ? { namespace: cluster.namespace, name: settings.stateConfigMap }
         : undefined,
-      ownPod: cluster.source === "pod" ? { namespace: cluster.namespace, name: hostname() } : undefined,
+      ownPod,
       cluster,
       version,
       env: { log, clock: cluster.clock },

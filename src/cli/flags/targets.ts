@@ -1,3 +1,4 @@
+import { isLoopback } from "../../library/server/index.ts";
 import { omitUndefined, oneLine, withoutCredentials } from "../../library/base/index.ts";
 import { type Cluster, KubeClient } from "../../library/kube/index.ts";
 import {
@@ -7,6 +8,7 @@ import {
   type MetricsEndpointOptions,
   type PodSelection,
   podTargets,
+  programIdOfTarget,
   prometheusTargets,
   type Target,
   type TargetGroup,
@@ -100,6 +102,7 @@ function specOf(json: string): TargetSpec {
 export function openTargets(
   settings: TargetSettings & PrometheusSettings,
   { transport }: Pick<Cluster, "transport">,
+  ownPod?: { readonly namespace: string; readonly name: string },
 ): readonly (Target | TargetGroup)[] {
   const targets = targetSpecs(settings).map(({ name, scope, host, ...endpoint }) => {
     const common = { name, ...omitUndefined({ scope }) };
@@ -107,7 +110,10 @@ export function openTargets(
     if (host === "api-server")
       return { ...common, address: pathname, source: new ApiServerMetrics(transport, pathname) };
     if (host) return podTargets({ ...common, selection: host, endpoint, client: new KubeClient({ transport }) });
-    return { ...common, address: withoutCredentials(href), source: new MetricsEndpoint(endpoint) };
+    // A target on the loopback interface runs in the sidecar's own pod.
+    const isInPod = ownPod && isLoopback({ host: endpoint.url.hostname.replaceAll(/[[\]]/g, ""), port: 0 });
+    const programId = isInPod ? programIdOfTarget({ namespace: ownPod.namespace, pod: ownPod.name }) : undefined;
+    return { ...common, address: withoutCredentials(href), source: new MetricsEndpoint(endpoint), programId };
   });
   const { prometheus, prometheusSelector: selector = "" } = settings;
   if (prometheus === undefined) return targets;

@@ -16,7 +16,12 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
   if (missing.length > 0) return renderMissing(missing);
   const controllers = all.filter(needsChange);
   const rest = all.filter((one) => !needsChange(one));
-  const names = [...new Set(all.flatMap((one) => Object.keys(one.labels)))];
+  // The program names an operator, as in the alerts. The scrape job only matters if two of them scrape the same one.
+  const withoutJob = all.map(({ controller, labels }) => JSON.stringify([controller, { ...labels, job: "" }]));
+  const needsJob = new Set(withoutJob).size < all.length;
+  const names = [...new Set(all.flatMap((one) => Object.keys(one.labels)))].filter(
+    (name) => needsJob || name !== "job",
+  );
   // A label that all have in common distinguishes nothing.
   const labels = names.filter((name) => new Set(all.map((one) => one.labels[name])).size > 1);
   const rows = controllers.map((one) => {

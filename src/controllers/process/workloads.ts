@@ -81,6 +81,15 @@ export class Workloads {
     return this.#followed.values().some(({ object }) => object.downSince !== undefined);
   }
 
+  /** Returns the workloads that ran a controller, and were scaled to zero, or deleted and not created again. */
+  removed(): readonly AppsWorkload[] {
+    const wantsPods = ({ isDeleted, object }: AppsWorkload): boolean => !isDeleted && object.replicas !== 0;
+    return [...this.#followed, ...this.#deleted].filter(({ object: { metadata } }) => {
+      const namesakes = this.called(metadata.name).filter(({ object }) => keyOf(object.metadata) === keyOf(metadata));
+      return !namesakes.some(wantsPods);
+    });
+  }
+
   /** Returns the workloads that match NAME or NAMESPACE/NAME, and follows them, including later ones. */
   named(pattern: string | undefined): readonly AppsWorkload[] {
     if (pattern === undefined) return [];

@@ -9,8 +9,16 @@ export { isMeasured, leaderOf } from "./coverage.ts";
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpGetRequest, readCredentials } from "./http-client.ts";
 export { knownScope } from "./known-caches.ts";
-export { targetMetrics, targetProgramInfo } from "./metrics.ts";
+export { targetMetrics } from "./metrics.ts";
 export { type PodSelection, podTargets, services } from "./pod-targets.ts";
+export {
+  controlPlaneId,
+  programId,
+  programIdOfTarget,
+  WORKLOAD_IN_POD,
+  workloadOfPod,
+  workloadOfTarget,
+} from "./programs.ts";
 export { type PrometheusConnection, prometheusTargets, type PromSeries } from "./prometheus-targets.ts";
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";

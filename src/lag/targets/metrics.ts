@@ -17,11 +17,11 @@ export const targetMeasured: MetricDefinition<"target"> = {
   stability: "ALPHA",
 };
 
-export const targetProgramInfo: MetricDefinition<"target" | "program"> = {
+export const targetProgramInfo: MetricDefinition<"target" | "program" | "program_id"> = {
   name: "stalewatch_target_program_info",
   type: "gauge",
-  help: "Always 1. Carries the name that the target exports in stalewatch_program_info. Absent if it exports none.",
-  labels: { target: "open", program: "open" },
+  help: "Always 1. Carries the name that the target exports in stalewatch_program_info, and the namespace and workload of its program. Absent if neither is known.",
+  labels: { target: "open", program: "open", program_id: "open" },
   stability: "ALPHA",
 };
 

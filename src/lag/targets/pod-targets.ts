@@ -9,6 +9,7 @@ import { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.
 import { ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeSource } from "./scrape/parser.ts";
 import { limitMembers, type TargetGroup } from "./groups.ts";
+import { programIdOfTarget } from "./programs.ts";
 import type { Target } from "./scraped-metrics.ts";
 
 /** Selects pods by a Service or by labels, within one namespace, so that other tenants can't add their own pods. */
@@ -62,7 +63,8 @@ export function podTargets(options: PodTargetsOptions): TargetGroup {
           const url = new URL(endpoint.url);
           url.hostname = isIP(podIP) === 6 ? `[${podIP}]` : podIP;
           const source = singleUse({ ...endpoint, ...tls, url });
-          targets.push({ name: `${name}/${metadata.name}`, address: url.href, source, ...omitUndefined({ scope }) });
+          const known = omitUndefined({ scope, programId: programIdOfTarget({ namespace, pod: metadata.name }) });
+          targets.push({ name: `${name}/${metadata.name}`, address: url.href, source, ...known });
         }
       }
       limitMembers(targets.length, address, "use a label that only the controller has");

@@ -8,6 +8,7 @@ import { type Clock, oneLine, type Sample } from "../../library/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeResult, ScrapeTimes } from "./scrape/parser.ts";
 import { limitMembers, finishedSource, type TargetGroup } from "./groups.ts";
+import { programIdOfTarget } from "./programs.ts";
 import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
 
 type PromLabels = Readonly<Record<string, string>>;
@@ -61,7 +62,7 @@ export function prometheusTargets(options: PrometheusTargetsOptions): TargetGrou
       for (const labels of processes) {
         const name = targetName(labels);
         const scrape = await readLastScrape(prometheus, labels, selector, local.has(name) ? timesOf : undefined);
-        targets.push({ name, address, source: finishedSource(scrape) });
+        targets.push({ name, address, source: finishedSource(scrape), programId: programIdOfTarget(labels) });
       }
       return targets;
     },

@@ -20,6 +20,8 @@ export interface Target {
   /** URL for messages, without query and credentials. */
   readonly address: string;
   readonly source: ScrapeSource;
+  /** NAMESPACE/WORKLOAD, if its discovery has shown that. */
+  readonly programId?: string | undefined;
   /** Defaults to the scope that each cache exports, to "all" for kube-controller-manager and kube-scheduler, and else to "unknown". */
   readonly scope?: CacheScope;
 }

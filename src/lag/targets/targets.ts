@@ -22,6 +22,7 @@ import {
   type TargetMetrics,
   WHO_EXPORTS_VERSIONS,
 } from "./scraped-metrics.ts";
+import { controlPlaneId } from "./programs.ts";
 import { RestartDetector } from "./restart-detector.ts";
 import { ThrottlingDetector } from "./throttling.ts";
 
@@ -175,6 +176,8 @@ class TargetMonitor {
   /** Times of the last evaluated scrape, if it came from Prometheus. */
   #times: ScrapeTimes | undefined;
   #metrics: TargetMetrics | undefined;
+  /** The labels of its `targetProgramInfo` series. */
+  #program: Readonly<Record<"target" | "program" | "program_id", string>> | undefined;
   #up: boolean | undefined;
   #failure: TargetProblem | undefined;
   /** The message that was logged last, since the last success. */
@@ -301,7 +304,7 @@ class TargetMonitor {
     }
     if (!isShared && this.#isShared) env.log.info("Target is a single process again", { target: target.name });
     this.#isShared = isShared;
-    this.#publishProgram(metrics.program);
+    this.#publishProgram(metrics);
     this.#metrics = metrics;
     this.#throttling.observe(metrics);
     this.#skips.add(metrics, process);
@@ -310,12 +313,18 @@ class TargetMonitor {
   }
 
   /** Replaces the program of the previous scrape. It stays while scrapes fail, so that alerts about the target keep their labels. */
-  #publishProgram(program: string | undefined): void {
-    const target = this.#options.target.name;
-    const gauge = this.#options.env.meter.gauge(targetProgramInfo);
-    const before = this.#metrics?.program;
-    if (before !== undefined && before !== program) gauge.remove({ target, program: before });
-    if (program !== undefined) gauge.labels({ target, program }).set(1);
+  #publishProgram(metrics: TargetMetrics | undefined): void {
+    const { target, env } = this.#options;
+    const gauge = env.meter.gauge(targetProgramInfo);
+    if (this.#program) gauge.remove(this.#program);
+    this.#program = undefined;
+    if (!metrics) return;
+    // The control plane's informers are named after their component.
+    const names = [target.name, ...metrics.caches.map(({ name }) => name)];
+    const id = names.map(controlPlaneId).find(Boolean) ?? target.programId;
+    if (metrics.program === undefined && id === undefined) return;
+    this.#program = { target: target.name, program: metrics.program ?? "", program_id: id ?? "" };
+    gauge.labels(this.#program).set(1);
   }
 
   #setFailure(failure: TargetProblem | undefined): void {

@@ -5,7 +5,7 @@ const WATCH_CACHE = { target: "apiserver", name: "watch-cache", resource: "pods"
 const SERVER = { job: "apiserver", resource: "jobs" };
 
 /** What the sidecar exports while the API server lags. */
-export const watchCache: Series = series("stalewatch_cache_state", { ...WATCH_CACHE, state: "lagging" }, 1);
+export const watchCache: Series = series("stalewatch_cache_state", { ...WATCH_CACHE, state: "lagging" }, 1, 0);
 export const watchCacheLag: Series = series("stalewatch_cache_lag_lower_bound_seconds", WATCH_CACHE, 400);
 
 /** A cache that follows the API server lags even more. */

@@ -5,6 +5,8 @@ import { stuck } from "./jobs.ts";
 import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchControllerDown";
+const GONE = "StalewatchControllerGone";
+const RESTARTING = "StalewatchControllerRestarting";
 const UNREACHABLE = "StalewatchApiServerUnreachable";
 const STALLED = "StalewatchCacheStalled";
 const LEADER_MISSING = "StalewatchLeaderMissing";
@@ -38,15 +40,14 @@ export const downCase: RuleCase = {
     "Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why. Changes to its objects have no effect until a replica recovers. Next: kubectl get pods -n ops",
   silent: {
     "it runs without an election": RUNS,
-    "it was uninstalled or scaled to zero": { up: { value: undefined } },
-    "it was uninstalled after 9 minutes of crashes": {
-      up: { until: 14, healthy: undefined },
-      before: { ...up("b", undefined, 1), until: Infinity },
-      workers: { until: Infinity },
-    },
     "a rollout replaces its only pod within 9 minutes": {
       up: { value: undefined, until: Infinity },
       next: { ...up("b", 0, 1), until: 14, isScraped: (minute) => minute >= 5 },
+      running: {
+        ...series("controller_runtime_max_concurrent_reconciles", { ...RUNNER, instance: "b" }, undefined, 1),
+        from: 0,
+        until: 14,
+      },
     },
     "the new pod of a rollout crashes while the old one leads": {
       ...RUNS,
@@ -63,6 +64,7 @@ export const downCase: RuleCase = {
       leader: leader("b", 1, 0),
     },
     "the election takes 9 minutes": { ...RUNS, leader: { ...leader("a", 0, 1), until: 14 } },
+    "it only has informers": { up: { value: 1 }, workers: { ...series("stalewatch_own_cache_state", OPERATOR, 1, 1) } },
     "the job is not a controller": { workers: { healthy: undefined } },
     "only another program with a lease has no leader": {
       up: { value: 1 },
@@ -84,11 +86,15 @@ export const downCase: RuleCase = {
     },
   },
   others: {
+    "it was uninstalled or scaled to zero": [{ up: { value: undefined } }, GONE],
+    "it was uninstalled after 9 minutes of crashes": [
+      { up: { isScraped: (minute) => minute < 14 }, workers: { until: Infinity } },
+      GONE,
+    ],
     "the sidecar has reported its job": [{ finding: noAnswer("operator", "critical", 8) }, ALERT, NOT_ANSWERING],
-    "the sidecar has warned of its controller": [{ finding: noAnswer("runner", "warning", 8) }, ALERT, NOT_ANSWERING],
-    "the sidecar has paged for its controller": [{ finding: noAnswer("runner", "critical", 8) }, ALERT, NOT_ANSWERING],
+    "the sidecar has warned of it": [{ finding: noAnswer("operator", "warning", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar reports its job later": [{ finding: noAnswer("operator", "critical", 18) }, ALERT, NOT_ANSWERING],
-    "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 18) }, ALERT],
+    "the sidecar warns of it later": [{ finding: noAnswer("operator", "warning", 18) }, ALERT],
     "the sidecar reports another program": [{ finding: noAnswer("other", "critical", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar has reported its lease": [
       { leader: leader("a", undefined, 1), lease: expired("lock") },
@@ -120,4 +126,66 @@ export const downCase: RuleCase = {
     ],
     "it runs without answering": [{ ...RUNS, finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
   },
+};
+
+/** The process starts again at each of these minutes. */
+function startingAt(...minutes: readonly number[]): Series {
+  const valueAt = (now: number): number => 60 * (minutes.findLast((minute) => minute <= now) ?? -600);
+  return { ...series("process_start_time_seconds", OPERATOR, 0, -36_000), valueAt, from: 0, until: Infinity };
+}
+
+const workers = series("controller_runtime_max_concurrent_reconciles", RUNNER, 1, 1);
+const blips = series("stalewatch_api_server_unreachable_seconds", {}, 30, 0);
+
+export const restartingCase: RuleCase = {
+  alert: RESTARTING,
+  series: { workers, start: startingAt(5, 17, 29) },
+  // The last restart counts until the process is 15 minutes old, and then for 2 hours.
+  minutes: [36, 160, 170],
+  endsWithPod: true,
+  labels: { severity: "warning", ...OPERATOR, ...IDS },
+  summary: "operator in ops keeps restarting",
+  description:
+    "It has restarted 3 times in 6 hours, and each restart interrupts its work. Common causes are a memory leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods -n ops",
+  silent: {
+    "it restarts twice": { start: startingAt(5, 17) },
+    "it crashes three times in a row, and recovers": { start: startingAt(5, 6, 8) },
+    "each restart follows a blip of the API server": {
+      blips: { ...blips, from: 4, isBreak: (minute) => minute % 12 !== 4 },
+    },
+    "its pod is replaced before the alert fires": {
+      up: { ...series("up", OPERATOR, 1, 1), isScraped: (minute) => minute < 35 },
+      workers: { isScraped: (minute) => minute < 35 },
+      start: { isScraped: (minute) => minute < 35 },
+      next: { ...workers, labels: { ...RUNNER, instance: "b" } },
+    },
+    "the target is not an operator": { workers: { metric: "workqueue_depth", value: 0, healthy: 0 } },
+  },
+  firing: { "it loses its lease every 82 minutes": { start: startingAt(2, 84, 166) } },
+};
+
+const removed = series("stalewatch_controller_removed_info", { program_id: "ops/operator" }, 1);
+
+export const goneCase: RuleCase = {
+  alert: GONE,
+  series: { up: series("up", OPERATOR, undefined, 1), workers: { ...workers, value: undefined } },
+  minutes: [15, 40, 46],
+  labels: { severity: "warning", ...OPERATOR, ...IDS },
+  summary: "operator in ops has disappeared",
+  description:
+    "Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, even if the operator is still missing. Next: kubectl get pods -n ops",
+  silent: {
+    "its pod moves to another node within 9 minutes": {
+      up: { until: Infinity },
+      workers: { until: Infinity },
+      next: { ...up("b", 1), from: 14, until: Infinity },
+      running: { ...workers, labels: { ...RUNNER, instance: "b" }, from: 14, until: Infinity, healthy: undefined },
+    },
+    "the sidecar knows that it was scaled to zero": { removed },
+    "a restarted sidecar has forgotten that it was deleted": { removed: { ...removed, until: 8 } },
+    "the target was never an operator": { workers: { metric: "workqueue_depth", healthy: 0 } },
+  },
+  firing: { "another workload was deleted": { removed: { ...removed, labels: { program_id: "ops/other" } } } },
+  others: { "the sidecar knows that it wants a pod": [{ finding: noAnswer("operator", "warning", 8) }, NOT_ANSWERING] },
+  timed: { "it never returns": [{ up: { until: Infinity }, workers: { until: Infinity } }, 15, 71] },
 };

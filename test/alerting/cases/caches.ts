@@ -1,12 +1,14 @@
 import type { Labels, Series } from "../evaluate.ts";
 import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
-import { IDS } from "./rivals.ts";
+import { idOf, IDS, targetOf } from "./rivals.ts";
 
 const target = "kube-controller-manager";
 const CACHE = { target, name: target, resource: "pods" };
 const PODS = { ...OPERATOR, resource: "pods" };
 const lag = series("stalewatch_cache_lag_lower_bound_seconds", CACHE, 90, 0);
+/** A program that only has informers exports neither queues nor reconciles. */
+const HEALTHY_CACHE = series("stalewatch_own_cache_state", { ...PODS, state: "ok" }, 1, 1);
 const LISTS = "stalewatch_list_failures_total";
 
 export function cacheState(labels: Labels): Series {
@@ -22,7 +24,7 @@ function laggingIn(minutes: readonly number[], labels: Labels = {}): Changes {
 
 /** The target reports a stalled watch itself, and exports this name. */
 function withStalledWatch(program: string): Changes {
-  const cache = { job: program, resource: "pods", state: "stalled" };
+  const cache = { namespace: "ops", job: program, resource: "pods", state: "stalled" };
   return {
     own: series("stalewatch_own_cache_state", cache, 1, 0),
     why: series("stalewatch_own_cache_stale_info", { ...cache, reason: "forbidden" }, 1),
@@ -32,12 +34,10 @@ function withStalledWatch(program: string): Changes {
 /** The program's own alert must get the same program_id, which shows in whether it hides the sidecar's warning. */
 function withOwnAlerts(): NonNullable<RuleCase["others"]> {
   const stalled = "StalewatchWatchStalled";
-  const exported = series("stalewatch_target_program_info", { target, program: "orders" }, 1, 1);
   const steady: Changes = { state: { isScraped: () => true } };
   return {
-    "the program reports a stalled watch": [{ ...steady, ...withStalledWatch(target) }, stalled],
-    "it does so under the name that the target exports": [
-      { ...steady, ...withStalledWatch("orders"), exported },
+    "the program reports a stalled watch": [
+      { ...steady, ...withStalledWatch("orders"), id: targetOf(target, "orders") },
       stalled,
     ],
     "another program reports a stalled watch": [withStalledWatch("orders"), "StalewatchCacheLagging", stalled],
@@ -49,13 +49,14 @@ export const cacheCases: readonly RuleCase[] = [
     alert: "StalewatchCacheLagging",
     series: {
       lag,
+      id: targetOf(target),
       // The pauses do not delay the end of the alert.
       state: { ...cacheState({}), isScraped: (minute) => minute !== 14 && minute !== 20 },
       second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute < 12 || minute === 29 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
     minutes: [11, 30, 41],
-    labels: { severity: "warning", target, program_id: target },
+    labels: { severity: "warning", target, program_id: idOf(target) },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
       "Changes arrive at least 1m 30s late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
@@ -86,9 +87,9 @@ export const cacheCases: readonly RuleCase[] = [
   },
   {
     alert: "StalewatchCacheStalled",
-    series: { lag, state: cacheState({ state: "stalled" }) },
+    series: { lag, state: cacheState({ state: "stalled" }), id: targetOf(target) },
     minutes: [6, 25, 31],
-    labels: { severity: "critical", target, program_id: target },
+    labels: { severity: "critical", target, program_id: idOf(target) },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
       "It has missed all changes for at least 1m 30s. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled",
@@ -124,9 +125,9 @@ export const cacheCases: readonly RuleCase[] = [
   },
   {
     alert: "StalewatchCacheNeverSynced",
-    series: { state: cacheState({ state: "never_synced" }) },
+    series: { state: cacheState({ state: "never_synced" }), id: targetOf(target) },
     minutes: [10, 25, 31],
-    labels: { severity: "critical", target, program_id: target },
+    labels: { severity: "critical", target, program_id: idOf(target) },
     summary: "kube-controller-manager has never synced its cache of pods",
     description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",
     silent: {
@@ -138,6 +139,7 @@ export const cacheCases: readonly RuleCase[] = [
     alert: "StalewatchWatchFailing",
     series: {
       failures: series("stalewatch_watch_restarts_total", { ...PODS, purpose: "cache", reason: "forbidden" }, 2, 0),
+      cache: HEALTHY_CACHE,
     },
     minutes: [22, 40, 53],
     labels: { severity: "warning", ...OPERATOR, ...IDS },
@@ -166,6 +168,7 @@ export const cacheCases: readonly RuleCase[] = [
     series: {
       missed: { ...series("stalewatch_missed_watch_events_total", { ...PODS, change: "updated" }, 3, 0), until: 6 },
       relists: { ...series("stalewatch_relists_total", { ...PODS, reason: "verification" }, 1, 0), until: 6 },
+      cache: HEALTHY_CACHE,
     },
     minutes: [6, 15, 26],
     labels: { severity: "warning", ...OPERATOR, ...IDS },

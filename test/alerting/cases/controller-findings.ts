@@ -3,7 +3,7 @@ import { type Changes, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
 import { overload } from "./controllers.ts";
 import { stuck } from "./jobs.ts";
-import { RUNNER } from "./rivals.ts";
+import { idOf, RUNNER, targetOf } from "./rivals.ts";
 
 const ALERT = "StalewatchControllerNotAnswering";
 const program = "kube-controller-manager";
@@ -12,7 +12,7 @@ const LOOP = { controller: "widget", program: "widget", check: "write-loop" };
 const WARNING = { severity: "warning" };
 
 function finding(labels: Labels): Series {
-  const all = { ...ROW, severity: "critical", ...labels };
+  const all = { ...ROW, program_id: idOf(labels["program"] ?? program), severity: "critical", ...labels };
   return series("stalewatch_controller_finding_since_timestamp_seconds", all, (START - 2) * 60);
 }
 
@@ -22,7 +22,7 @@ function message(labels: Labels, text: string): Series {
 
 function staleCache(state: string, target: string = program): Changes {
   const lag = series("stalewatch_cache_lag_lower_bound_seconds", { target, name: program, resource: "pods" }, 90, 0);
-  return { lag, state: cacheState({ state, target }) };
+  return { lag, state: cacheState({ state, target }), id: targetOf(target) };
 }
 
 function stopped(job: string, controller: string): Changes {
@@ -50,7 +50,7 @@ const EVIDENCE: Readonly<Record<string, readonly [alert: string, program: string
 const WITH_EVIDENCE: NonNullable<RuleCase["others"]> = Object.fromEntries(
   Object.entries(EVIDENCE).map(([name, [other, own, evidence]]) => [
     `it fires together with ${name}`,
-    [{ ...evidence, finding: { labels: { program: own } } }, ALERT, other],
+    [{ ...evidence, finding: finding({ program: own }) }, ALERT, other],
   ]),
 );
 
@@ -65,9 +65,13 @@ function ofLibrary(changes: Partial<Series>): Changes {
 
 /** The library calls its program "orders", while the sidecar names the program after a Deployment. */
 function kubebuilderLoop(deployment: string): Changes {
-  const target = { namespace: "ops", job: "orders-controller-manager-metrics-service" };
+  const target = {
+    namespace: "ops",
+    job: "orders-controller-manager-metrics-service",
+    pod: "orders-controller-manager-7d9f8b6c55-x2k4p",
+  };
   return {
-    finding: { labels: { program: deployment } },
+    finding: { labels: { program: deployment, program_id: idOf(deployment) } },
     name: series("stalewatch_program_info", { ...target, program: "orders" }, 1, 1),
     looping: series("stalewatch_write_loop_objects", { ...target, controller: "order" }, 1, 0),
   };
@@ -82,7 +86,7 @@ export const controllerFindingCases: readonly RuleCase[] = [
       waiting: series("stalewatch_controller_waiting_objects", { controller: "deployment" }, 2, 0),
     },
     minutes: [6, 40, 46],
-    labels: { severity: "critical", program, program_id: program },
+    labels: { severity: "critical", program, program_id: idOf(program) },
     summary: "kube-controller-manager is not responding",
     description:
       "deployment: No response since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
@@ -143,7 +147,7 @@ export const controllerFindingCases: readonly RuleCase[] = [
       message: message(LOOP, "Widget shop/a is rewritten in a loop by operator"),
     },
     minutes: [7, 20, 26],
-    labels: { ...WARNING, program: "widget", program_id: "widget" },
+    labels: { ...WARNING, program: "widget", program_id: "ops/widget" },
     summary: "An object managed by widget is in a write loop",
     description:
       "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write adds load on etcd and on every watcher. Next: stalewatch controllers widget",
@@ -155,7 +159,10 @@ export const controllerFindingCases: readonly RuleCase[] = [
     },
     firing: {
       "a library counts one looping object": ofLibrary({}),
-      "a library and the sidecar see the same loop": { ...ofLibrary({}), finding: { labels: { program: "operator" } } },
+      "a library and the sidecar see the same loop": {
+        ...ofLibrary({}),
+        finding: { labels: { program: "operator", program_id: "ops/operator" } },
+      },
       "a library and the sidecar know the looping program by different names":
         kubebuilderLoop("orders-controller-manager"),
     },

@@ -3,7 +3,7 @@ import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
 import { stuck } from "./jobs.ts";
-import { IDS, noAnswer, NOT_ANSWERING, RUNNER, withNoAnswer } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER, targetOf, withNoAnswer } from "./rivals.ts";
 
 const QUEUE = { ...RUNNER, name: "runner" };
 const standby = series("leader_election_master_status", OPERATOR, 0, 0);
@@ -59,7 +59,6 @@ function upstream(name: string, skips: number, prefix: string = name): RuleCase[
   };
 }
 
-const JOBS = { ...RUNNER, resource: "jobs" };
 const FEW_SKIPS: Changes = { skips: { value: 2 } };
 
 /** The library skips few reconciles, and says how late the writes arrive in its cache. */
@@ -68,27 +67,13 @@ function lateWrites(seconds: number, labels: Labels = {}): Changes {
   return { ...FEW_SKIPS, late: series("stalewatch_cache_late_write_seconds", cache, seconds, 0) };
 }
 
-/** A controller on client-node informers skips few reconciles, and knows only how long they wait. Scrapes see a half of each wait. */
-function waits(seconds: number, perMinute: number = 2): Changes {
-  return {
-    ...FEW_SKIPS,
-    count: series("stale_sync_wait_seconds_count", JOBS, perMinute, 0),
-    sum: series("stale_sync_wait_seconds_sum", JOBS, perMinute * seconds, 0),
-    longest: series("stalewatch_longest_stale_sync_wait_seconds", JOBS, seconds / 2, 0),
-  };
-}
-
-function scope(name: string): Series {
-  return series("stalewatch_cache_scope_info", { ...OPERATOR, name }, 1, 1);
-}
-
 /** One long read in 3 minutes, which is too few for the range of 15 minutes. */
 const RARE_READS: Changes = { waited: { value: 11 }, reads: { value: 1 / 3, healthy: 0 } };
 
 /** What the sidecar exports while a cache of this target lags. */
 function laggingCache(target: string): Changes {
   const lag = series("stalewatch_cache_lag_lower_bound_seconds", { target, name: MANAGER, resource: "pods" }, 90);
-  return { state: cacheState({ target }), lag };
+  return { state: cacheState({ target }), lag, id: targetOf(target) };
 }
 
 /** One worker that is busy all the time, finishes 6 objects per minute and gets as many. Three objects wait. */
@@ -128,7 +113,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "critical", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has stopped working",
     description:
-      "7 objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Save its log, and restart the process.",
+      "7 objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Read its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart the process.",
     silent: {
       "the replica is a standby": { standby },
       "no object waits": { depth: { value: 0 } },
@@ -284,20 +269,10 @@ export const controllerCases: readonly RuleCase[] = [
         ...lateWrites(31, { resource: "pods" }),
         none: series("stale_sync_skips_total", { ...RUNNER, resource: "pods" }, 0, 0),
       },
-      "reconciles wait for 30 s": waits(30),
-      "they wait for longer, although the writes arrive in time": { ...waits(31), ...lateWrites(0) },
-      "they wait for longer, before any write has had a response": { ...waits(31), scope: scope("operator") },
     },
     firing: {
       "56% are skipped": { skips: { value: 56 } },
       "writes are 31 s late": lateWrites(31),
-      "reconciles wait for 31 s": waits(31),
-      "they do, next to informers of client-node": {
-        ...waits(31),
-        ...lateWrites(0, { name: "client-node-a" }),
-        scope: scope("client-node-a"),
-      },
-      "one wait ends in 3 minutes": waits(33, 1 / 3),
       "11 of 15 are skipped": { skips: { value: 11 / 15 }, adds: { value: 1, healthy: 1 } },
       "the HPA controller skips": {
         skips: { value: 0 },

@@ -3,7 +3,7 @@ import { OWN_CACHE_STATES } from "../../../src/library/controller/metrics.ts";
 import type { Labels, Series } from "../evaluate.ts";
 import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
-import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER, targetOf } from "./rivals.ts";
 
 export const CACHE: Labels = { ...OPERATOR, name: "operator", group: "batch", resource: "jobs" };
 
@@ -38,7 +38,11 @@ const ALERT = "StalewatchWatchLagging";
 
 function seenBySidecar(from: number): Record<string, Series> {
   const state = { ...cacheState({ target: "operator" }), from };
-  return { state, lag: series("stalewatch_cache_lag_lower_bound_seconds", { ...state.labels, state: "" }, 45, 0) };
+  return {
+    id: targetOf("operator"),
+    state,
+    lag: series("stalewatch_cache_lag_lower_bound_seconds", { ...state.labels, state: "" }, 45, 0),
+  };
 }
 
 export const laggingWatchCase: RuleCase = {

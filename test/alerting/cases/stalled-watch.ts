@@ -2,7 +2,7 @@ import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
 import { CACHE, staleCache, staleInfo } from "./own-caches.ts";
-import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER, targetOf } from "./rivals.ts";
 
 const ALERT = "StalewatchWatchStalled";
 const EVENTS_LOST = "StalewatchEventsLost";
@@ -41,7 +41,7 @@ function lostEvents(from: number): Changes {
 function seenBySidecar(target: string, from: number): Changes {
   const state = { ...cacheState({ target, state: "stalled" }), from };
   const lag = series("stalewatch_cache_lag_lower_bound_seconds", { ...state.labels, state: "" }, 301, 0);
-  return { state, lag: { ...lag, from } };
+  return { id: targetOf(target), state, lag: { ...lag, from } };
 }
 
 /** The library exports a reason, and nothing waits. */
@@ -95,6 +95,12 @@ export const stalledWatchCase: RuleCase = {
     "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
   firing: {
+    "a program without controllers or a name only has informers": {
+      ...reported("forbidden"),
+      wait: { value: undefined, healthy: undefined },
+      other: { value: undefined, healthy: undefined },
+      depth: { value: undefined, healthy: undefined },
+    },
     "the reason changes": {
       ...reported("silent"),
       info: staleInfo("silent", { until: 15 }),

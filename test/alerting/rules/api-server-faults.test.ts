@@ -52,6 +52,15 @@ function failing(successes: number): Series[] {
   return withLabels(all, OPERATOR).map((one) => ({ ...one, from: 10, until: 50 }));
 }
 
+/** A kubelet, whose requests fail in an outage too. */
+function kubelet(from: number, until: number): Series[] {
+  const all = [
+    series("rest_client_requests_total", { code: "<error>" }, 20, 0),
+    series("rest_client_requests_total", { code: "200" }, 0, 20),
+  ];
+  return withLabels(all, { job: "kubelet" }).map((one) => ({ ...one, from, until }));
+}
+
 const blocked = (cause: string): Series => ({ ...stuck({ cause, severity: "critical" }, 720), from: 12, until: 50 });
 const sidecarLists = series("stalewatch_list_failures_total", { job: "stalewatch", purpose: "cache" }, 9, 0);
 
@@ -72,16 +81,16 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     "WatchStalled orders 54-",
   ],
   "an outage in which all leaders exit, and return late": [
-    [outage(10, 50), ...elected("orders", 10, 55), ...elected("billing", 10, 52)],
+    [outage(10, 50), ...kubelet(10, 50), ...elected("orders", 10, 55), ...elected("billing", 10, 52)],
     UNREACHABLE,
   ],
   "a program that doesn't return": [
-    [outage(10, 50), ...elected("orders", 10), ...elected("billing", 10, 52)],
+    [outage(10, 50), ...kubelet(10, 50), ...elected("orders", 10), ...elected("billing", 10, 52)],
     UNREACHABLE,
     "ControllerDown orders 63-",
   ],
   "a program that has died before the outage": [
-    [outage(30, 50), ...elected("orders", 5), ...elected("billing", 30, 52)],
+    [outage(30, 50), ...kubelet(30, 50), ...elected("orders", 5), ...elected("billing", 30, 52)],
     "ApiServerUnreachable 35-56",
     "ControllerDown orders 17-",
   ],
@@ -92,6 +101,11 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "a cut-off sidecar, a dead program and a leader": [
     [outage(10, 50), ...elected("orders", 12), ...elected("billing")],
+    UNREACHABLE,
+    "ControllerDown orders 24-",
+  ],
+  "a cut-off sidecar and kubelet, a dead program, and a kubelet that isn't cut off": [
+    [outage(10, 50), ...kubelet(10, 50), ...withLabels(kubelet(0, 0), { instance: "b" }), ...elected("orders", 12)],
     UNREACHABLE,
     "ControllerDown orders 24-",
   ],
@@ -127,7 +141,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     STALE,
     "ControllerDown billing 32-",
     "JobsBlocked 14-60",
-    "WatchStalled orders 24-46",
+    "WatchStalled orders 21-46",
   ],
   "an API server that freezes and stalls a cache at once": [
     [lag(10, 50), { ...watchCacheLag, value: 61, from: 10, until: 50 }, ...library("orders", "silent", 10, 50)],

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alertmanagerFile, ruleFile } from "../../../src/alerting/index.ts";
 import { type FiredAlert, firedAlerts, type Labels, renderedAlerts, type Series, START } from "../evaluate.ts";
+import { targetOf } from "../cases/rivals.ts";
 import { notifiedAlerts } from "../notifications.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { series, sidecar } from "../rule-case.ts";
@@ -14,8 +15,8 @@ const LATE_WRITE = "stalewatch_cache_late_write_seconds";
 const PROGRAM = { namespace: "ops", job: "machine" };
 const JOBS = { ...PROGRAM, controller: "machine", group: "batch", resource: "jobs" };
 
-/** A controller that measures only its waits, and skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
-function onlyWaits(skips: number, waitSeconds: number): Series[] {
+/** A controller that skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
+function skipping(skips: number, waitSeconds: number): Series[] {
   return [
     series("stale_sync_skips_total", JOBS, skips, 0),
     series("stale_sync_skips_total", { ...JOBS, resource: "machines" }, 0, 0),
@@ -30,7 +31,7 @@ function onlyWaits(skips: number, waitSeconds: number): Series[] {
 /** The state of its cache begins a scrape after the first skip. With `lateSeconds` 0, its keys wait for bookmarks of a healthy cache. */
 function library(skips: number, lateSeconds: number, resource = "jobs"): Series[] {
   const cache = { ...PROGRAM, name: "stalewatch", group: "batch", version: "v1", resource };
-  return [...onlyWaits(skips, 45), { ...series(LATE_WRITE, cache, lateSeconds, 0), from: START + 1 }];
+  return [...skipping(skips, 45), { ...series(LATE_WRITE, cache, lateSeconds, 0), from: START + 1 }];
 }
 
 /** The sidecar knows of the lag a minute after the first skip. */
@@ -39,6 +40,7 @@ function seenBySidecar(target: string): Series[] {
   return [
     { ...series("stalewatch_cache_state", { ...cache, state: "lagging" }, 1, 0), from: START + 1 },
     series("stalewatch_cache_lag_lower_bound_seconds", cache, 44.93, 0),
+    targetOf(target),
   ];
 }
 
@@ -50,15 +52,13 @@ const readYourWrites = [
 ];
 
 const manager = [
-  series("replicaset_controller_stale_sync_skips_total", { job: "kcm", resource: "pods" }, 69, 0),
-  series("workqueue_adds_total", { job: "kcm", name: "replicaset" }, 100, 100),
+  series("replicaset_controller_stale_sync_skips_total", { namespace: "ops", job: "kcm", resource: "pods" }, 69, 0),
+  series("workqueue_adds_total", { namespace: "ops", job: "kcm", name: "replicaset" }, 100, 100),
 ];
 
 const LAGS: Readonly<Record<string, readonly [alert: string, series: Series[]]>> = {
   "a controller of the library": [SKIPS, library(69, 45)],
   "a controller of the library that skips few reconciles": [SKIPS, library(2, 31)],
-  "a controller that measures only waits": [SKIPS, onlyWaits(69, 45)],
-  "a controller that measures only waits, and skips few reconciles": [SKIPS, onlyWaits(2, 31)],
   "a controller of the library with a sidecar": [LAGGING, [...library(69, 45), ...seenBySidecar("machine")]],
   "controller-runtime with read-your-writes": [READS, readYourWrites],
   "kube-controller-manager": [SKIPS, manager],
@@ -87,20 +87,23 @@ const clusterApi = [
 /** Each skips most of its reconciles, although its cache is in time. */
 const MEASURED: Readonly<Record<string, readonly Series[]>> = {
   "the library's writes arrive in time": library(69, 0),
-  "a controller that measures only waits is quick": onlyWaits(69, 1),
   "the sidecar calls the cache fresh": [...manager, verdict("pods", true), verdict("secrets", false)],
-  "the sidecar knows the program by its informers": [
-    ...withLabels(manager, { job: "kube-controller-manager" }),
-    verdict("pods", true, { target: "other", name: "kube-controller-manager" }),
-  ],
   "the sidecar restarts": [...manager, { ...verdict("pods", true), isScraped: (minute) => minute % 12 < 5 }],
-  "the sidecar measures Cluster API": [...clusterApi, verdict("machines", true, { target: "machine" })],
+  "the sidecar measures Cluster API": [
+    ...clusterApi,
+    targetOf("machine"),
+    verdict("machines", true, { target: "machine" }),
+  ],
 };
 
 const UNMEASURED: Readonly<Record<string, readonly Series[]>> = {
   "the sidecar measures another program": [...manager, verdict("pods", true, { target: "other" })],
   "the sidecar measures only another cache": [...manager, verdict("pods", false), verdict("jobs", true)],
-  "the sidecar measures no cache of Cluster API": [...clusterApi, verdict("machines", false, { target: "machine" })],
+  "the sidecar measures no cache of Cluster API": [
+    ...clusterApi,
+    targetOf("machine"),
+    verdict("machines", false, { target: "machine" }),
+  ],
 };
 
 const GONE_AT = 25;
@@ -114,8 +117,7 @@ const nowAndThen = [
 const QUIET: Readonly<Record<string, readonly Series[]>> = {
   "keys wait for bookmarks of a healthy cache": library(2, 0),
   "another cache is late": library(2, 31, "cronjobs"),
-  "no write has had a response yet": [...onlyWaits(2, 45), series("stalewatch_cache_scope_info", PROGRAM, 1, 1)],
-  "the only measured waits are within the budget": onlyWaits(2, 30),
+  "no write has had a response yet": skipping(2, 45),
 };
 
 /** Scrapes that show late caches. A restart takes a minute, and the watches need up to another to resume. */
@@ -146,7 +148,9 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   let fired: FiredAlert[];
 
   beforeAll(() => {
-    const all = Object.entries(clusters).flatMap(([cluster, own]) => withLabels([sidecar, ...own], { cluster }));
+    const all = Object.entries(clusters).flatMap(([cluster, own]) =>
+      withLabels([sidecar, targetOf("kcm"), ...own], { cluster }),
+    );
     fired = firedAlerts(ruleFile(), all, 40);
   }, 180_000);
 
@@ -184,7 +188,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   });
 
   it("resolves within ten minutes after its program is gone", () => {
-    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 8 }]);
+    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 6 }]);
   });
 
   it("raises nothing for one restart of the API server", () => {
@@ -223,7 +227,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 13, [LAGGING]: 13 });
     expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
       "[a] machine in ops keeps waiting for its stale cache of jobs. Its own writes reach the cache late. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
-      "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
+      "[b] kcm in ops keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
       expect.stringMatching(/^\[c\] machine has a stale cache of jobs\. Changes arrive at least 44s late\. /),
     ]);
   });

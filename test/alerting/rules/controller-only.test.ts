@@ -39,6 +39,8 @@ describe("the rules for a controller without a sidecar", () => {
   it("have these alerts, and the same recording rules as with a sidecar", () => {
     expect(names.map((name) => name.replace("Stalewatch", ""))).toEqual([
       "ControllerDown",
+      "ControllerRestarting",
+      "ControllerGone",
       "ControllerStopped",
       "WorkerHung",
       "QueueNotDraining",

@@ -1,10 +1,10 @@
 // Which name and which program_id the alerts about a program get. Alertmanager groups by that id.
 import { beforeAll, describe, expect, it } from "vitest";
-import { WORKLOAD_OF_POD } from "../../../src/alerting/definitions.ts";
 import { ruleFile } from "../../../src/alerting/index.ts";
+import { workloadOfPod } from "../../../src/lag/targets/index.ts";
 import { stuck } from "../cases/jobs.ts";
 import { noAnswer } from "../cases/rivals.ts";
-import { type FiredAlert, firedAlerts, type Labels, type Series } from "../evaluate.ts";
+import { type FiredAlert, firedAlerts, type Labels, renderedAlerts, type Series } from "../evaluate.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { series, sidecar } from "../rule-case.ts";
 import { firedIn, withLabels } from "../scenarios.ts";
@@ -20,14 +20,12 @@ it.each([
   // Kubernetes cuts the hash short, so that the name fits.
   [`${"a".repeat(52)}-7d9f8x2k4p`, "a".repeat(52)],
   ["kube-controller-manager-7d9f8b6c55-x2k4p", "kube-controller-manager"],
-  ["kube-controller-manager-master-0", ""],
-  ["kube-scheduler-kind-control-plane", ""],
-  ["kube-vip-ip-10-0-1-23", ""],
+  ["kube-controller-manager-master-0", "kube-controller-manager"],
+  ["kube-scheduler-kind-control-plane", "kube-scheduler"],
+  ["kube-vip-ip-10-0-1-23", "kube-vip-ip"],
   ["orders-debug", ""],
 ])("the pod %s has the workload %j", (name, workload) => {
-  const [, value, , pattern] = WORKLOAD_OF_POD;
-  const whole = new RegExp(`^(?:${pattern})$`);
-  expect(whole.test(name) ? name.replace(whole, value) : "").toBe(workload);
+  expect(workloadOfPod(name) ?? "").toBe(workload);
 });
 
 interface Life {
@@ -72,97 +70,97 @@ const DIES = { diesAt: 5 };
 const NEVER_UP = { from: 10, diesAt: 0 };
 const HANGS = { hangsAt: 5 };
 const STAGING = { labels: { namespace: "staging" } };
-const reported = (name: string): Series => noAnswer(name, "critical", 5);
+const ANNOTATED = { job: "kubernetes-pods" };
+const byService = (service: string): Labels => ({ job: "kubernetes-service-endpoints", service, pod: "" });
+
+/** What the sidecar knows about the lease of "helm" in a namespace. */
+function leaseOf(namespace: string): Series {
+  const labels = { namespace, owner_name: "helm-lock", program_id: `${namespace}/helm` };
+  return series("stalewatch_controller_lease_info", labels, 1, 1);
+}
 
 /** Each alert is given with its `program` and `program_id`. */
 const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...alerts: string[]]>> = {
   "two healthy workloads in one job": [[pod(HELM), pod(SOURCE)]],
   "the death of one of them": [[pod(HELM, DIES), pod(SOURCE)], "ControllerDown helm ops/helm"],
-  "the death of the only one": [[pod(HELM, DIES)], "ControllerDown flux ops/helm"],
+  "the death of the only one": [[pod(HELM, { ...DIES, labels: ANNOTATED })], "ControllerDown helm ops/helm"],
   "the death of one of its replicas": [[pod(HELM, DIES), pod(NEW_HELM), pod(SOURCE)]],
-  "an exported name": [[pod(HELM, { ...DIES, exports: "charts" }), pod(SOURCE)], "ControllerDown charts ops/charts"],
+  "an exported name": [[pod(HELM, { ...DIES, exports: "charts" }), pod(SOURCE)], "ControllerDown charts ops/helm"],
   "a neighbor with an exported name": [
     [pod(HELM, DIES), pod(SOURCE, { exports: "sources" })],
     "ControllerDown helm ops/helm",
   ],
-  "a neighbor that is no controller": [[pod(HELM, DIES), pod(SOURCE).slice(0, 1)], "ControllerDown flux ops/helm"],
+  "two exported names in one pod": [
+    [pod(HELM, { ...DIES, exports: "charts" }), pod(HELM, { exports: "repos", labels: { instance: "other port" } })],
+    "ControllerDown charts ops/helm",
+  ],
+  "a dead neighbor that is no controller": [[pod(HELM), pod(SOURCE, DIES).slice(0, 1)]],
+  "two Services in one job": [
+    [pod(HELM, { ...DIES, labels: byService("charts") }), pod(SOURCE, { labels: byService("sources") })],
+    "ControllerDown charts ops/charts",
+  ],
+  "a pod behind a Service": [[pod(HELM, { ...DIES, labels: { service: "metrics" } })], "ControllerDown helm ops/helm"],
   "a target without a pod": [[pod(HELM, { ...DIES, labels: { pod: "" } })], "ControllerDown flux ops/flux"],
   "a target without a namespace": [
     [pod(HELM, { ...DIES, labels: { pod: "", namespace: "" } })],
-    "ControllerDown flux flux",
+    "ControllerDown flux /flux",
   ],
-  "static pods": [[pod("kube-scheduler-a-1", HANGS), pod("kube-scheduler-b-1")], "WorkerHung flux ops/flux"],
+  "an exported name without a pod": [
+    [pod(HELM, { ...DIES, exports: "charts", labels: { pod: "" } })],
+    "ControllerDown charts ops/charts",
+  ],
+  "static pods": [
+    [pod("kube-scheduler-a-1", HANGS), pod("kube-scheduler-b-1")],
+    "WorkerHung kube-scheduler ops/kube-scheduler",
+  ],
   "a rollout during a fault": [
     [pod(HELM, { ...HANGS, until: 22 }), pod(NEW_HELM, { ...HANGS, from: 20 })],
-    "WorkerHung flux ops/helm",
+    "WorkerHung helm ops/helm",
   ],
   "a neighbor that is removed during a fault": [
     [pod(HELM, HANGS), pod(SOURCE, { until: 20 })],
+    "ControllerGone source ops/source",
     "WorkerHung helm ops/helm",
   ],
-  "a death after the neighbor was scaled to zero": [
-    [pod(HELM, { diesAt: 15 }), pod(SOURCE, { until: 5 })],
-    "ControllerDown helm ops/helm",
-  ],
   "a rollout to a pod that never responds": [
-    [pod(HELM, { until: 5 }), pod(NEW_HELM, { from: 5, diesAt: 0 }), pod(SOURCE, { until: 8 })],
+    [pod(HELM, { until: 5 }), pod(NEW_HELM, { from: 5, diesAt: 0 }), pod(SOURCE)],
     "ControllerDown helm ops/helm",
   ],
-  "rollouts that rename the workload, the last of which never responds": [
-    [pod("helm-3-x2k4p", { until: 4 }), pod("helm-4-b7tlm", { from: 2, until: 10 }), pod("helm-5-zq8wn", NEVER_UP)],
-    "ControllerDown helm-3 ops/helm-3",
-    "ControllerDown helm-4 ops/helm-4",
+  "such a rollout of a program with an exported name": [
+    [pod(HELM, { until: 5, exports: "charts" }), pod(NEW_HELM, { from: 5, diesAt: 0 })],
+    "ControllerDown charts ops/helm",
   ],
-  "such a rollout while the previous pod still works": [
-    [pod("helm-3-x2k4p", { until: 4 }), pod("helm-4-b7tlm", { from: 2 }), pod("helm-5-zq8wn", NEVER_UP)],
+  "such a rollout while the previous pod still works": [[pod(HELM), pod(NEW_HELM, NEVER_UP)]],
+  "a rollout that renames the workload, and never responds": [
+    [pod("helm-4-b7tlm", { until: 10 }), pod("helm-5-zq8wn", NEVER_UP)],
+    "ControllerGone helm-4 ops/helm-4",
   ],
-  "an exported name whose renamed workload never responds": [
-    [pod(HELM, { until: 10, exports: "charts" }), pod("charts-0", NEVER_UP), pod(SOURCE, { exports: "sources" })],
-    "ControllerDown charts ops/charts",
+  "a rollout that renames the workload, but keeps the exported name": [
+    [pod(HELM, { until: 10, exports: "charts" }), pod("charts-0", { from: 10, exports: "charts" })],
   ],
   "the death of a program that pushes its metrics": [
     [pod(HELM, { ...DIES, exports: "charts" }).slice(1), pod(SOURCE, { exports: "sources" }).slice(1)],
-    "ControllerDown charts ops/charts",
+    "ControllerGone charts ops/helm",
   ],
   "a pod that gets the address of another workload's": [
     [pod(HELM, { until: 5 }), pod(SOURCE, { from: 5, ...HANGS, labels: { instance: HELM } }), pod(NEW_HELM)],
     "WorkerHung source ops/source",
   ],
   "a pod in two jobs": [
-    [pod(HELM, DIES), pod(HELM, { ...DIES, labels: { job: "kubernetes-pods" } })],
-    "ControllerDown flux ops/helm",
-    "ControllerDown kubernetes-pods ops/helm",
+    [pod(HELM, DIES), pod(HELM, { ...DIES, labels: ANNOTATED })],
+    "ControllerDown helm ops/helm",
+    "ControllerDown helm ops/helm",
   ],
-  "the sidecar's report about a workload in two jobs": [
-    [pod(HELM), pod(HELM, { labels: { job: "kubernetes-pods" } }), [reported("helm")]],
+  "the sidecar's report about a program with an exported name": [
+    [pod(HELM, { ...DIES, exports: "charts" }), [noAnswer("helm", "critical", 5)]],
+    "ControllerDown charts ops/helm",
     "ControllerNotAnswering helm ops/helm",
   ],
-  "its report about a program that has died": [
-    [pod(HELM, { until: 3 }), [noAnswer("helm", "critical", 20)]],
-    "ControllerNotAnswering helm ops/helm",
-  ],
-  "its report under the name of a shared job": [
-    [pod(HELM), pod(SOURCE), [reported("flux")]],
-    "ControllerNotAnswering flux flux",
-  ],
-  "its report about a workload in two namespaces": [
-    [pod(HELM), pod(HELM, STAGING), [reported("helm")]],
-    "ControllerNotAnswering helm helm",
-  ],
-  "its report under the name of Kubebuilder's project": [
-    [pod(HELM, { labels: { job: "shop-controller-manager-metrics-service" } }), [reported("shop")]],
-    "ControllerNotAnswering shop ops/helm",
-  ],
-  "its report under a name that only begins alike": [
-    [pod(HELM, { labels: { job: "shop-web-metrics-service" } }), [reported("shop")]],
-    "ControllerNotAnswering shop shop",
-  ],
-  "an expired lease in kube-system": [[pod(HELM), [expiredLease("kube-system")]], "LeaderMissing  ops/helm"],
-  "an expired lease in one of its namespaces": [
-    [pod(HELM), pod(HELM, STAGING), [expiredLease("staging")]],
+  "an expired lease of a workload in two namespaces": [
+    [pod(HELM), pod(HELM, STAGING), [leaseOf("ops"), leaseOf("staging"), expiredLease("staging")]],
     "LeaderMissing  staging/helm",
   ],
-  "an expired lease in another namespace": [[pod(HELM), [expiredLease("staging")]], "LeaderMissing  helm-lock"],
+  "an expired lease of an unknown workload": [[[leaseOf("ops"), expiredLease("staging")]], "LeaderMissing  helm-lock"],
 };
 
 function describeAlert({ labels, until, wasInterrupted }: FiredAlert, minutes: number = MINUTES): string {
@@ -185,12 +183,24 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
     expect(fired[index].map((alert) => describeAlert(alert)).toSorted()).toEqual(expected);
   });
 
-  it("stay the same for more than a day after its neighbor is gone", { timeout: 120_000 }, () => {
-    const minutes = 25 * 60;
+  it("last for as long as its target is down", { timeout: 120_000 }, () => {
+    const minutes = 26 * 60;
     const { groups } = ruleFile({ controllerOnly: true });
     const needed = groups.filter(({ name }) => /programs|availability/.test(name));
-    const all = [...pod(HELM, { diesAt: minutes - 20 }), ...pod(SOURCE, { until: 5 })];
-    const alerts = firedAlerts({ groups: needed }, all, minutes, 30);
-    expect(alerts.map((alert) => describeAlert(alert, minutes))).toEqual(["ControllerDown helm ops/helm"]);
+    const alerts = firedAlerts({ groups: needed }, pod(HELM, { ...DIES, exports: "charts" }), minutes, 30);
+    expect(alerts.map((alert) => describeAlert(alert, minutes))).toEqual(["ControllerDown charts ops/helm"]);
+  });
+
+  it("let the page about a dead program lead with the cause that the sidecar knows", () => {
+    const { labels } = noAnswer("helm", "critical", 5);
+    const cause = series("stalewatch_controller_finding_info", { ...labels, message: "It ran out of memory" }, 1);
+    const all = [sidecar, cause, ...pod(HELM, { ...DIES, exports: "charts" }), ...pod(SOURCE, DIES)];
+    const rendered = renderedAlerts(ruleFile(), all, { StalewatchControllerDown: 20 });
+    expect(
+      Object.fromEntries(rendered.map(({ program, description = "" }) => [program, description.slice(0, 32)])),
+    ).toEqual({
+      charts: "It ran out of memory. Prometheus",
+      source: "Prometheus can't scrape any of i",
+    });
   });
 });

@@ -22,9 +22,14 @@ const since =
     minute >= start;
 const inCrashLoop: When = (minute) => minute < 5 || minute % 7 < 2;
 
+/** All pods belong to the workload "orders", except that of "billing". */
+function podOf(instance: string): string {
+  return `${instance === "billing" ? instance : "orders"}-${instance.length}`;
+}
+
 function sampled(metric: string, instance: string, valueAt: (minute: number) => number | "stale"): Series {
   const samples = Array.from({ length: MINUTES + 1 }, (_, minute) => valueAt(minute)).join(" ");
-  return { metric, labels: { ...OPERATOR, instance }, value: undefined, samples };
+  return { metric, labels: { ...OPERATOR, instance, pod: podOf(instance) }, value: undefined, samples };
 }
 
 function pushed(program: string, isScraped: When): Series[] {
@@ -33,7 +38,7 @@ function pushed(program: string, isScraped: When): Series[] {
     series("leader_election_master_status", { name: "lock" }, 1, 1),
     ...(program ? [series("stalewatch_program_info", { program }, 1, 1)] : []),
   ];
-  return withLabels(all, { ...OPERATOR, instance: program }).map((one) => ({ ...one, isScraped }));
+  return withLabels(all, { ...OPERATOR, instance: program, pod: podOf(program) }).map((one) => ({ ...one, isScraped }));
 }
 
 function pod(program: string, isUp: When, exists: When = always): Series[] {
@@ -42,7 +47,12 @@ function pod(program: string, isUp: When, exists: When = always): Series[] {
 }
 
 function standbyFor(name: string): Series[] {
-  const status = series("leader_election_master_status", { ...OPERATOR, instance: "orders", name }, 0, 0);
+  const status = series(
+    "leader_election_master_status",
+    { ...OPERATOR, instance: "orders", pod: podOf("orders"), name },
+    0,
+    0,
+  );
   return [status, ...pod("orders", always).filter(({ metric }) => metric !== status.metric)];
 }
 
@@ -53,7 +63,7 @@ function started(minuteAt: (minute: number) => number): Series {
 const orders = pod("orders", always);
 const dead = pod("orders", before(5));
 const removed = [...pod("orders", always, before(70)), ...pod("billing", always)];
-const stalled = withLabels(Object.values(staleCache("forbidden")), { instance: "orders" });
+const stalled = withLabels(Object.values(staleCache("forbidden")), { instance: "orders", pod: podOf("orders") });
 const DOWN = "ControllerDown ops/orders from 17";
 
 const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...alerts: string[]]>> = {
@@ -90,7 +100,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
-  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 70`],
+  "pushed metrics that end": [pushed("orders", before(5)), "ControllerGone ops/orders from 15 until 71"],
   "pushed metrics of a new pod": [
     [...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })],
   ],
@@ -101,14 +111,14 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "a standby that gains a name before its leader": [[...pod("", always), ...standbyFor("lock")]],
   "a standby beside the leader of another lease": [
-    [...pod("", always), ...standbyFor("other")],
-    "ControllerDown ops/orders from 11",
+    [...pod("billing", always), ...standbyFor("other")],
+    "ControllerDown ops/orders from 10",
   ],
   "a rollout in a shared job to a pod that never answers": [
     [...removed, ...pod("new", never, since(70))],
     "ControllerDown ops/orders from 82",
   ],
-  "a removal from a shared job with an old broken target": [[...removed, ...pod("old", never)]],
+  "a removal from a shared job": [removed, "ControllerGone ops/orders from 80"],
   "a death while staging is stalled": [
     [...dead, ...withLabels([...orders, ...stalled], STAGING)],
     DOWN,
@@ -116,12 +126,14 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "a crash loop in which the pod exports only its start time": [
     [...pushed("orders", before(5)), sampled("up", "orders", () => 1), started((minute) => minute - (minute % 3))],
-    "ControllerDown ops/orders from 16",
+    "ControllerDown ops/orders from 17",
   ],
-  "a stall in one scrape of 120 s": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
+  "a stall in one scrape of 120 s": [
+    [...orders, ...stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
+  ],
   "a stall in two": [
-    stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })),
-    "WatchStalled ops/operator from 9 until 17",
+    [...orders, ...stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` }))],
+    "WatchStalled ops/orders from 9 until 17",
   ],
 };
 

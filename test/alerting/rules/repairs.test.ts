@@ -59,14 +59,15 @@ const pairs = ofPrograms.flatMap((cause) => {
 function inProgram(ruleCase: RuleCase, instance: string, from: number): Series[] {
   return seriesOf(ruleCase, LASTING_FORMS[ruleCase.alert]).map((one) => {
     const own = ["target", "program"].filter((label) => one.labels[label]).map((label) => [label, "operator"]);
-    const labels = { ...one.labels, ...Object.fromEntries(own), instance };
+    const id = one.labels["program_id"] && { program_id: "ops/operator" };
+    const labels = { ...one.labels, ...Object.fromEntries(own), ...id, instance };
     return { ...one, labels, from, until: REPAIR, isScraped: undefined };
   });
 }
 
 /** Shows that the replica belongs to the program, also if its case has only the sidecar's series. */
 function replica(instance: string): Series {
-  return series("workqueue_adds_total", { ...OPERATOR, instance, name: "idle" }, 0, 0);
+  return series("workqueue_depth", { ...OPERATOR, instance, name: "idle" }, 0, 0);
 }
 
 describe.skipIf(promtoolMissing)("a cause and its symptom", () => {

@@ -3,8 +3,8 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
-import { alerts, type RuleFile, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
-import { SHARED_JOBS } from "../../../src/alerting/rules/identity.ts";
+import { type RuleFile, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
+import { EXPECTED } from "../../../src/alerting/rules/availability.ts";
 import { INSTALLED } from "../../../src/alerting/rules/jobs.ts";
 import { datedAlerts } from "../evaluate.ts";
 import { parseQuery } from "../promql.ts";
@@ -54,16 +54,28 @@ describe("the rules that alerts need", () => {
   const { groups } = ruleFile();
   const rules = groups.flatMap((group) => group.rules);
 
-  it("have at most 17,600 characters of PromQL without the sidecar and indentation, and 1,750 in one rule before its holds", () => {
-    const own = ruleFile({ controllerOnly: true }).groups.flatMap((group) => group.rules);
-    expect(own.map(({ expr }) => expr.replaceAll(/\s+/g, " ")).join("").length).toBeLessThanOrEqual(17_600);
-    expect(
-      [...own, ...alerts, ...rules.filter(({ record }) => record)].filter(({ expr }) => expr.length > 1_750),
-    ).toEqual([]);
+  it("have at most 2,000 characters in the median alert and 4,500 in the longest, with every record that it reads", () => {
+    const records = new Map(rules.flatMap(({ record, expr }) => (record ? [[record, expr] as const] : [])));
+    const sizes = rules
+      .filter(({ alert }) => alert)
+      .map(({ expr }) => {
+        // A set also visits what is added while it's being iterated.
+        const texts = new Set([expr]);
+        for (const text of texts)
+          for (const { metric } of parseQuery(text).selectors) texts.add(records.get(metric) ?? text);
+        return [...texts].reduce((sum, text) => sum + text.replaceAll(/\s+/g, " ").length, 0);
+      })
+      .toSorted((a, b) => a - b);
+    expect(sizes[Math.floor(sizes.length / 2)]).toBeLessThanOrEqual(2_000);
+    expect(sizes.at(-1)).toBeLessThanOrEqual(4_500);
   });
 
-  it("read neither ALERTS nor their own past, except for the time of the installation and the shared jobs", () => {
-    const recorded = rules.map(({ record }) => (record === INSTALLED || record === SHARED_JOBS ? undefined : record));
+  it("derive a workload from a pod's name in one place", () => {
+    expect(rules.filter(({ expr }) => expr.includes("aeiouy"))).toHaveLength(1);
+  });
+
+  it("read neither ALERTS nor their own past, except for the time of the installation and the operators that should be running", () => {
+    const recorded = rules.map(({ record }) => (record === INSTALLED || record === EXPECTED ? undefined : record));
     for (const { alert, record, expr } of rules) {
       const position = record === undefined ? recorded.length : rules.findIndex((rule) => rule.record === record);
       const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);

@@ -12,6 +12,7 @@ const MINUTES = 90;
 const RESTARTED_BY_BREAKS = new Set([
   "StalewatchControllerStopped",
   "StalewatchWorkerHung",
+  "StalewatchControllerGone",
   "StalewatchTargetDown",
   "StalewatchDown",
 ]);
@@ -22,7 +23,7 @@ function subjectOf({ labels, wasInterrupted }: Pick<FiredAlert, "labels" | "wasI
 }
 
 function healthy(all: readonly Series[]): Series[] {
-  return all.map((one) => ({ ...one, value: one.healthy }));
+  return all.map((one) => ({ ...one, value: one.healthy, valueAt: undefined }));
 }
 
 function scrapedTwice(all: readonly Series[]): Series[] {
@@ -37,7 +38,7 @@ function everyOtherMinute(one: Series): Series {
 /** Gives a process a name, which it exports while it is up. */
 function named(all: readonly Series[], program: string): Series[] {
   const up = all.find(({ metric }) => metric === "up");
-  const info = series("stalewatch_program_info", { ...OPERATOR, program }, up?.value === 0 ? undefined : 1, 1);
+  const info = series("stalewatch_program_info", { ...OPERATOR, program }, up && up.value !== 1 ? undefined : 1, 1);
   return withLabels([...all, { ...up, ...info }], { instance: program });
 }
 

@@ -33,7 +33,7 @@ it("starts with a summary, and has a row only for the controllers that need a ch
   expect(text.split("\n", 6).map((line) => line.split(/ {2,}/))).toEqual([
     ["2 of 4 controllers need a change, and 1 could not be evaluated."],
     [""],
-    ["CONTROLLER", "JOB", "LIMIT", "WAIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
+    ["CONTROLLER", "PROGRAM", "LIMIT", "WAIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
     [
       "orders",
       "shop",

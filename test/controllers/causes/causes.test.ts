@@ -41,7 +41,7 @@ function crashing(terminated: object, backoff = "5m0s"): object {
 describe("a process that is down, while nothing waits", () => {
   it("ran out of memory", async () => {
     const row = await inspected([...HEALTHY, ...operator("10m"), crashing({ exitCode: 137, reason: "OOMKilled" })]);
-    expect(row).toMatchObject({ status: "warning", finding: { cause: "not-running" } });
+    expect(row).toMatchObject({ status: "critical", finding: { cause: "not-running" } });
     expect(row.why).toMatch(/no ready pod: container manager ran out of memory with a limit of 200Mi/);
     expect(commandsOf(row)).toEqual([
       `kubectl -n ops describe pod ${POD}`,
@@ -93,7 +93,7 @@ describe("a process that is down, while nothing waits", () => {
   });
 
   it.each([
-    ["5m0s", "warning"],
+    ["5m0s", "critical"],
     ["10s", "pending"],
   ])("was ready a minute ago, with a backoff of %s: %s", async (backoff, status) => {
     const row = await inspected([...HEALTHY, ...operator("1m"), crashing({ exitCode: 1 }, backoff)]);

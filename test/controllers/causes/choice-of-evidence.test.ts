@@ -293,7 +293,7 @@ describe("a container that has restarted, and runs", () => {
   });
 
   it.each([
-    ["100s", "265s", "145s", "warning CrashLoop (not-running)"],
+    ["100s", "265s", "145s", "critical CrashLoop (not-running)"],
     ["300s", "465s", "345s", "idle"],
     ["100s", "72h", "145s", "idle"],
   ])("for %s, after a run from %s to %s ago: %s", async (since, from, to, expected) => {

@@ -43,11 +43,13 @@ describe("targets", () => {
   it("have the name of their program, until they export another or end", async () => {
     const name = "stalewatch_target_program_info";
     await cluster.settle({ advance: 30_000 });
-    expect(await series(name)).toEqual([]);
+    // The name of its informers shows which component it is.
+    const id = 'program_id="kube-system/kube-controller-manager"';
+    expect(await series(name)).toEqual([`${name}{target="kcm",program="",${id}} 1`]);
     for (const program of ["orders", "billing"]) {
       target.more = `stalewatch_program_info{program="${program}"} 1\n`;
       await cluster.settle({ advance: 30_000 });
-      expect(await series(name)).toEqual([`${name}{target="kcm",program="${program}"} 1`]);
+      expect(await series(name)).toEqual([`${name}{target="kcm",program="${program}",${id}} 1`]);
     }
     await scraper[Symbol.asyncDispose]();
     expect(await series(name)).toEqual([]);

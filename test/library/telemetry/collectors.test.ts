@@ -57,7 +57,11 @@ it("keeps the finding of a controller while the collector fails, and calls no ot
   const healthy = { name: "a", program: "a", status: "ok", waiting: 0, waitingObjects: [] };
   const finding = { check: "no-answer", severity: "warning", since: "2026-01-01T00:00:00Z", message: "It waits" };
   let read = () => [healthy, { ...healthy, name: "b", status: "warning", finding }];
-  publishControllers(meter, () => read());
+  publishControllers(
+    meter,
+    () => read(),
+    () => ({ leases: [], removed: [] }),
+  );
   const before = await scrape(/controller="b"/);
   read = fail;
   expect(await scrape(/controller="b"/)).toEqual(before);

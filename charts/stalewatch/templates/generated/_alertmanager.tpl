@@ -37,21 +37,21 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [
-        {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
-        {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"severity","matchType":"=","value":"critical"},
-        {"name":"controller","matchType":"!~","value":".+"},
-      ],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheLagging|WatchLagging|WatchFailing|StaleSkips|WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
       "sourceMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|ControllerNotAnswering)"},
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerDown|ControllerNotAnswering)"},
         {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"severity","matchType":"=","value":"critical"},
+        {"name":"severity","matchType":"!~","value":"info"},
       ],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerGone"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },
