@@ -20,6 +20,11 @@ type message interface {
 	Unmarshal([]byte) error
 }
 
+const (
+	statusKind  = "Status"
+	contentType = "Content-Type"
+)
+
 var (
 	protobufPrefix = []byte("k8s\x00")
 	cborPrefix     = []byte("\xd9\xd9\xf7")

@@ -92,7 +92,7 @@ func errorFrame(status *metav1.Status, isProtobuf bool) []byte {
 
 func encodeStatus(status *metav1.Status, isProtobuf bool) []byte {
 	typed := *status
-	typed.APIVersion, typed.Kind = "v1", "Status"
+	typed.APIVersion, typed.Kind = "v1", statusKind
 	if !isProtobuf {
 		encoded, _ := json.Marshal(typed)
 		return encoded

@@ -14,6 +14,8 @@ import (
 // encoding/json can't skip a value without validating every byte of it, twice. client-go is about to validate the same
 // event anyway, so these functions only match quotes and brackets to find the three fields that a relay needs.
 
+const nameMember = "name"
+
 // splitJSON is a bufio.SplitFunc. Like client-go, it doesn't rely on line breaks, and drops an event that breaks off.
 func splitJSON(data []byte, _ bool) (advance int, token []byte, err error) {
 	rest := skipSpace(data)
@@ -32,7 +34,7 @@ func readJSONEvent(event []byte, into *metav1.ObjectMeta) (watch.EventType, []by
 	object := fromMember(event, "object")
 	for name, value := range members(fromMember(object, metadataMember)) {
 		switch string(name) {
-		case "name":
+		case nameMember:
 			into.Name = jsonString(value)
 		case "namespace":
 			into.Namespace = jsonString(value)

@@ -84,7 +84,7 @@ func withOptions(query url.Values, options metav1.ListOptions) url.Values {
 }
 
 func isProtobuf(response *http.Response) bool {
-	return strings.Contains(response.Header.Get("Content-Type"), "protobuf")
+	return strings.Contains(response.Header.Get(contentType), "protobuf")
 }
 
 // fail hands a failure to the reflector. After a redirect, its requests go somewhere else, where we can't follow.

@@ -57,8 +57,8 @@ func (r *relay) watch(sent *exchange, options metav1.ListOptions) (*http.Respons
 }
 
 func jsonResponse(request *http.Request, status int) *http.Response {
-	header := http.Header{"Content-Type": {runtime.ContentTypeJSON}}
-	return &http.Response{StatusCode: status, Header: header, Request: request}
+	header := http.Header{contentType: {runtime.ContentTypeJSON}}
+	return &http.Response{StatusCode: status, Header: header, Body: http.NoBody, Request: request}
 }
 
 // watchBody is what client-go takes for the response to its watch. Each Read returns bytes of only one event.
@@ -94,7 +94,7 @@ func (b *watchBody) awaitHeaders(sent *exchange) answered {
 	}
 	response := jsonResponse(sent.request, http.StatusOK)
 	if first, isFrame := b.early.Object.(*frame); isFrame && first.isProtobuf {
-		response.Header.Set("Content-Type", runtime.ContentTypeProtobuf)
+		response.Header.Set(contentType, runtime.ContentTypeProtobuf)
 	}
 	return answered{response: response}
 }
@@ -107,7 +107,7 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 		}
 		switch object := b.current.Object.(type) {
 		case *frame:
-			b.unread = object.bytes
+			b.unread, object.bytes = object.bytes, nil
 		case *metav1.Status:
 			b.hasEnded.Store(true)
 			b.unread = errorFrame(object, b.isProtobuf)
@@ -117,7 +117,10 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 		}
 	}
 	count := copy(buffer, b.unread)
-	b.unread = b.unread[count:]
+	// Even an empty slice would keep a large object in memory while client-go decodes it.
+	if b.unread = b.unread[count:]; len(b.unread) == 0 {
+		b.unread = nil
+	}
 	return count, nil
 }
 

@@ -75,8 +75,7 @@ func (t *transport) sendForInformer(request *http.Request, sent *call) (*http.Re
 		}
 	}
 	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
-		header := http.Header{"Content-Type": {"application/json"}}
-		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
+		return jsonResponse(request, http.StatusOK), nil
 	}
 	if sender.scope.Load() != nil {
 		request = sender.firstList.prepare(sender, request)

@@ -59,7 +59,7 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 	if decode(body, object) != nil {
 		return unknownWrite(written)
 	}
-	if object.Kind == "Status" && object.Name == "" {
+	if object.Kind == statusKind && object.Name == "" {
 		status := &metav1.Status{}
 		if !isDelete || decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
 			return unknownWrite(written)
