@@ -50,15 +50,28 @@ export async function play(scenario: Scenario, { days, seed, only }: PlayOptions
   const end = (days * DAY) / MINUTE + 1;
   for (let minute = 0; minute < end; minute++) {
     await cluster.settle({ advance: startMs + minute * MINUTE - cluster.clock.now() });
-    for (const { workload, name, check, cause, severity, coveredBy, finding } of sidecar.evaluation.alerts()) {
+    for (const {
+      workload,
+      name,
+      check,
+      cause,
+      severity,
+      coveredBy,
+      finding,
+      isShared,
+    } of sidecar.evaluation.alerts()) {
       if (coveredBy !== "") continue;
       const [namespace = ""] = workload.split("/");
       const group = [namespace, name, check, cause, severity].join(" ");
-      const { spans, works } = getOrCreate(conditions, `${group} ${workload}`, (): Condition => {
-        const rule = rules.find(({ alert }) => alert === name);
-        const waits = { wait: minutesIn(rule?.for), keep: minutesIn(rule?.keep_firing_for) };
-        return { namespace, group, works: new Set(), spans: [], ...waits };
-      });
+      const { spans, works } = getOrCreate(
+        conditions,
+        `${group} ${workload.split("/", isShared ? 3 : undefined).join("/")}`,
+        (): Condition => {
+          const rule = rules.find(({ alert }) => alert === name);
+          const waits = { wait: minutesIn(rule?.for), keep: minutesIn(rule?.keep_firing_for) };
+          return { namespace, group, works: new Set(), spans: [], ...waits };
+        },
+      );
       const last = spans.at(-1);
       if (last && last.until >= minute) last.until = minute + 1;
       else spans.push({ from: minute, until: minute + 1 });

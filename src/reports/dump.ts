@@ -75,7 +75,9 @@ function byUid(findings: readonly Finding[]): ReadonlyMap<string, Finding> {
 function keepWhatIsCertain(earliest: Finding, latest: Finding | undefined): Finding {
   if (!latest) return earliest;
   if (earliest.state === "pending") return { ...earliest, severity: "info", ageSeconds: null };
-  const severity = bySeverity(earliest.severity, latest.severity) < 0 ? latest.severity : earliest.severity;
+  // A failure turns `info` after a day, but a file that was copied a day later doesn't make it any less recent.
+  const isLessSevere = earliest.state !== "failed" && bySeverity(earliest.severity, latest.severity) < 0;
+  const severity = isLessSevere ? latest.severity : earliest.severity;
   // The problem is the newest thing in its file, so the file says nothing about its age.
   const isUndated = isMuchOlder(latest, earliest) && (earliest.ageSeconds ?? 0) * 1_000 < MAX_PAUSE_MS;
   return { ...earliest, severity, ageSeconds: isUndated ? null : earliest.ageSeconds };

@@ -191,6 +191,13 @@ describeReal("the templates of the chart", ["helm"], () => {
     ]);
   });
 
+  test("give PagerDuty the summary as its title", async () => {
+    const values = "monitoring: {enabled: true, receiver: {pagerdutyConfigs: [{routingKey: {name: a, key: b}}]}}";
+    const objects = objectsOf(await template("-f", fileWith(values)));
+    const [onCall] = objects.find(({ kind }) => kind === "AlertmanagerConfig")?.["spec"].receivers ?? [];
+    expect(onCall.pagerdutyConfigs).toMatchObject([{ description: expect.stringContaining(".Annotations.summary") }]);
+  });
+
   test("change the pod with each permission, which the sidecar would notice only after an hour", async () => {
     const rules = "rbac: {extraRules: [{apiGroups: [keda.sh], resources: [scaledjobs], verbs: [list, watch]}]}";
     expect(await podOf("-f", fileWith(rules))).not.toEqual(await podOf());

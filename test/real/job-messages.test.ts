@@ -18,6 +18,11 @@ import { Alertmanager, eventually, type Json } from "./harness/index.ts";
 const MINUTES = 45;
 const DIGEST = `sha256:${"3fa9c01d".repeat(8)}`;
 
+function crashedAt(time: string): object {
+  const lastState = { terminated: { exitCode: 3, reason: "Error", startedAt: time, finishedAt: time } };
+  return { name: "main", restartCount: 5, lastState, state: { waiting: { reason: "CrashLoopBackOff" } } };
+}
+
 /** Each problem has its own namespace, and so its own message. */
 function createProblems(cluster: EmbeddedCluster): void {
   const now = rfc3339(cluster.clock.now());
@@ -31,12 +36,13 @@ function createProblems(cluster: EmbeddedCluster): void {
     const { name = "", namespace } = metadata;
     const { uid } = addJob(cluster, name, { metadata, spec, status: { startTime: now, ...status } });
     const owner = { apiVersion: "batch/v1", kind: "Job", name, uid, controller: true };
+    const restartPolicy = "backoffLimit" in spec ? "OnFailure" : "Never";
     const ofPod = { name: `${name.slice(0, 50)}-b4n9q`, namespace, ownerReferences: [owner] };
     if (pod)
       addPod(cluster, name, uid, {
         metadata: ofPod,
         status: pod,
-        spec: "containerStatuses" in pod ? { nodeName: "n1" } : {},
+        spec: { restartPolicy, ...("containerStatuses" in pod && { nodeName: "n1" }) },
       });
   };
   const cronJob = (namespace: string, name: string, schedule: string): Partial<ObjectMeta> => {
@@ -86,12 +92,10 @@ function createProblems(cluster: EmbeddedCluster): void {
     phase: "Pending",
     conditions: [condition("PodScheduled", "False", { reason: "Unschedulable", message })],
   });
-  const lastState = { terminated: { exitCode: 3, reason: "Error", startedAt: now, finishedAt: now } };
-  const crashing = { name: "main", restartCount: 5, lastState, state: { waiting: { reason: "CrashLoopBackOff" } } };
   add(
     { namespace: "crash", name: "import" },
     active,
-    { phase: "Running", startTime: now, containerStatuses: [crashing] },
+    { phase: "Running", startTime: now, containerStatuses: [crashedAt(now)] },
     { backoffLimit: 100 },
   );
   cronJob("schedule", "cleanup", "0 0 31 2 *");
@@ -103,6 +107,8 @@ async function firingAlerts(): Promise<readonly Labels[]> {
   const exporter = startExporter(cluster, []);
   for (let minute = 0; minute <= MINUTES; minute++) {
     if (minute === 1) createProblems(cluster);
+    const status = { containerStatuses: [crashedAt(rfc3339(cluster.clock.now()))] };
+    if (minute > 1) cluster.objects.patch(resources.pods, "crash/import-b4n9q", { status });
     scrapes.add(await exporter.scrape(), { job: "stalewatch", instance: "a" }, minute);
     await cluster.settle({ advance: 60_000 });
   }

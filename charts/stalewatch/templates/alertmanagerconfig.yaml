@@ -6,6 +6,8 @@
 {{- $receiver := deepCopy . }}
 {{- /* Alertmanager's own Slack message has no text. */}}
 {{- range $receiver.slackConfigs }}{{ $_ := merge . ($.Files.Get "slack.yaml" | fromYaml) }}{{ end }}
+{{- /* PagerDuty's title would only have label values. */}}
+{{- range $receiver.pagerdutyConfigs }}{{ $_ := merge . (dict "description" "{{ (index .Alerts 0).Annotations.summary }}") }}{{ end }}
 {{- $routing := include "stalewatch.routing" $ | fromJson }}
 {{- $spec := include "stalewatch.mixin" (dict "root" $ "name" "alertmanager") | fromJson }}
 {{- range $spec.receivers }}{{ if ne .name "nobody" }}{{ $_ := merge . $receiver }}{{ end }}{{ end }}

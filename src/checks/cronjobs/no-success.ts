@@ -5,11 +5,13 @@
 // doesn't. This check alerts as `job-failed`, since it's the same problem for the user.
 import type { CronJob, DeepReadonly } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
+import { findLasting, recordOfWork } from "../ending/lasting-failure.ts";
 import {
   changes,
   nameOf,
   type NextStep,
   quoted,
+  type RawFinding,
   readEvents,
   readLog,
   rfc3339,
@@ -30,7 +32,7 @@ export const noSuccess: Check<CronJob> = {
   title: "CronJob runs do not succeed",
   description: "A CronJob's runs aren't succeeding, and their Jobs have been deleted.",
   detects:
-    "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs.",
+    "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs. A sidecar also reports a CronJob whose runs `Replace` cuts short about half of the time.",
   healthyCase:
     "The last run succeeded, the CronJob is suspended, its first run after a suspension is active, or only one run was deleted, by a user or by `Replace`.",
   explanation:
@@ -50,6 +52,8 @@ export const noSuccess: Check<CronJob> = {
   },
   evaluate(cronJob, cluster, now) {
     const facts = observedFacts(cronJob, cluster, now);
+    const often = findOftenReplaced(cronJob, cluster, now);
+    if (often) return often;
     const runs = unsuccessfulRuns(facts);
     if (!runs || !cluster.knowsJobsOf(cronJob.metadata.uid)) return undefined;
     const { since, count, successMs, deletedBy } = runs;
@@ -69,6 +73,26 @@ export const noSuccess: Check<CronJob> = {
     };
   },
 };
+
+/** Finds runs that hang so often that the successes between them don't make up for it. */
+function findOftenReplaced(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const { concurrencyPolicy, suspend } = cronJob.spec;
+  const [job] = concurrencyPolicy === "Replace" && suspend !== true ? cluster.jobsOf(cronJob.metadata.uid) : [];
+  const run = job && recordOfWork(job, cluster).recent.findLast(({ hasFailed }) => hasFailed);
+  const lasting = job && run?.wasReplaced ? findLasting(job, run, cluster, now) : undefined;
+  if (!lasting) return undefined;
+  const { summary, ...times } = lasting;
+  const { why, steps } = explainDeletion(cronJob, "replace", cluster);
+  return {
+    ...times,
+    reason: "RunsReplaced",
+    sinceSource: "deletion of the first replaced run",
+    keepsFailing: true,
+    message: `${summary}: ${why}`,
+    evidence: [`${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}"`],
+    next: steps,
+  };
+}
 
 function explainDeletion(
   cronJob: DeepReadonly<CronJob>,

@@ -8,10 +8,11 @@ import {
   changes,
   firstLines,
   identifier,
-  infoAfter,
   kubectl,
   type NextStep,
+  OBSERVED,
   quoted,
+  warningAfter,
 } from "../../cluster/findings/index.ts";
 import {
   type ClusterView,
@@ -41,13 +42,13 @@ export const evictionLoop: Check<Job> = {
     "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three for one index, or three times the number of parallel pods.",
   healthyCase: "A pod was evicted once or twice, and its replacement is running.",
   explanation:
-    "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
+    "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions. Stalewatch can't see checkpoints, so it only warns once the evictions have gone on for two hours.",
   remedy: [
     "Read the events to see what is evicting the pods.",
     'Protect the pods with the annotation `karpenter.sh/do-not-disrupt: "true"` or `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`, or with a higher priority.',
     "Save checkpoints, so that a new pod can resume the work.",
   ],
-  thresholds: infoAfter(0),
+  thresholds: { ...warningAfter(2 * WINDOW_MS), infoMs: 0 },
   sources: ["https://kubernetes.io/docs/tasks/job/pod-failure-policy/"],
   reasons: { EvictedRepeatedly: "its pods keep being evicted" },
   evaluate(job, cluster, now) {
@@ -56,11 +57,14 @@ export const evictionLoop: Check<Job> = {
     const [[index, evictions] = ["", []]] = [...recent].toSorted((a, b) => b[1].length - a[1].length);
     const [latest, oldest] = [evictions[0], evictions.at(-1)];
     const needed = MIN_EVICTIONS * (index ? 1 : (job.spec.parallelism ?? 1));
+    // Events expire, so only our own memory shows that the loop is older than the window. One eviction less is just its edge.
+    const seenMs = evictions.length >= needed - 1 ? cluster.seenSince(job, "eviction loop", "", now) : now;
     if (!latest || !oldest || evictions.length < needed) return undefined;
     return {
       reason: "EvictedRepeatedly",
-      sinceMs: lastMs(oldest),
-      sinceSource: `event ${quoted(oldest.reason)}`,
+      ...(seenMs < lastMs(oldest)
+        ? { sinceMs: seenMs, sinceSource: OBSERVED }
+        : { sinceMs: lastMs(oldest), sinceSource: `event ${quoted(oldest.reason)}` }),
       untilMs: lastMs(oldest) + WINDOW_MS,
       message: `${index ? `The pod for index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
       sharedText: gistOf(latest.message),

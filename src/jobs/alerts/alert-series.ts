@@ -11,6 +11,7 @@ import {
 import type { OwnerLabels } from "../evaluation/owner-labels.ts";
 import { alertInfo, alertSinceWith } from "../metrics.ts";
 import { ReplacedSeries, type SeriesLabels } from "../replaced-series.ts";
+import { alertedKeyOf, withOneTextEach } from "./shared-problems.ts";
 import type { WorkloadAlert } from "./workload-alert.ts";
 
 export interface AlertSeriesOptions {
@@ -64,7 +65,7 @@ export class AlertSeries {
       );
     });
     this.#since.replace(since);
-    this.#info.replace(ready.map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
+    this.#info.replace(withOneTextEach(ready).map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
   }
 
   #textsOf(alert: WorkloadAlert): SeriesLabels {
@@ -97,8 +98,9 @@ function subjectOf({ workload, finding, retriedBy }: WorkloadAlert): SeriesLabel
   };
 }
 
-function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabels {
-  return { alert: name, check, ...workloadLabels(workload), cause };
+function identityOf(alert: WorkloadAlert): SeriesLabels {
+  const { name, check, cause } = alert;
+  return { alert: name, check, ...workloadLabels(alertedKeyOf(alert)), cause };
 }
 
 function routingOf(alert: WorkloadAlert): SeriesLabels {

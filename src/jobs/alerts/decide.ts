@@ -27,6 +27,7 @@ import {
   type WorkloadRecords,
 } from "../evaluation/workloads.ts";
 import { alertNameOf, decideRunAlerts } from "./run-alerts.ts";
+import { markSharedProblems } from "./shared-problems.ts";
 import type { WorkloadAlert } from "./workload-alert.ts";
 
 /** When a root cause ends, its symptoms stay quiet for this long, so that those that outlast it by a moment send no notification. */
@@ -60,11 +61,12 @@ export class AlertDecider {
     for (const [key, ms] of this.#lastCaused) if (now - ms >= AFTER_CAUSE_MS) this.#lastCaused.delete(key);
     const byWorkload = Map.groupBy(findings, workloadKeyOf);
     for (const { key } of workloads.all()) getOrCreate(byWorkload, key, () => []);
-    return [...byWorkload].flatMap(([key, own]) => {
+    const alerts = [...byWorkload].flatMap(([key, own]) => {
       const raising = own.filter((finding) => this.#raises(finding, own, now));
       const single = raising.filter((finding) => !sharesAlert(finding)).map((finding) => this.#alertOf(finding));
       return [...single, ...this.#alertsOfRuns(key, own.filter(isAboutRun), raising.filter(sharesAlert), now)];
     });
+    return markSharedProblems(alerts, workloads, this.#options.installedAt());
   }
 
   /**

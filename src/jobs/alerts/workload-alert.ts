@@ -17,6 +17,8 @@ export interface WorkloadAlert extends Pick<RaisedAlert, "name" | "check" | "sin
   readonly firstMessage: string;
   /** The latest cause. Undefined while a replacement Job has no finding yet. */
   readonly finding: Finding | undefined;
+  /** It's one alert together with those of the other subjects that have the same problem. See shared-problems.ts. */
+  readonly isShared?: boolean;
   /** The name of the Job that is retrying the failed work, if there is one. */
   readonly retriedBy?: string | undefined;
 }

@@ -12,7 +12,9 @@ import {
 } from "../../library/controller/index.ts";
 import {
   controllerOf,
+  type CronJob,
   type DeepReadonly,
+  isFinishedJob,
   type Job,
   keyOf,
   type KubeObject,
@@ -22,7 +24,7 @@ import {
   type Scope,
 } from "../../library/kube/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
-import type { ObjectReader, OwnerRules } from "../../cluster/objects/index.ts";
+import { isRunOfCronJob, type ObjectReader, type OwnerRules, workloadOf } from "../../cluster/objects/index.ts";
 import { CachedObjects, cachedScope, type CacheLateness } from "../../cluster/sources/index.ts";
 import { byOwner } from "./dependencies.ts";
 import { DirectEvaluation } from "./direct-evaluation.ts";
@@ -255,10 +257,20 @@ export class EvaluationControllers {
     const old = event.type === "update" ? event.old : undefined;
     running.hasStarted = true;
     if (resource === evaluator.type.resource && !old) running.growth += event.type === "add" ? 1 : -1;
+    if (event.type === "delete" && resource === resources.jobs && resource === evaluator.type.resource)
+      this.#noteIfReplaced(object as DeepReadonly<Job>);
     const isEvaluated = resource === evaluator.type.resource && evaluator.type.select?.(object) !== false;
     if (isEvaluated) evaluateSoon(running, object.metadata, enqueue);
     this.#evaluateAffected(running, resource, object, enqueue);
     if (old) this.#evaluateAffected(running, resource, old, enqueue);
+  }
+
+  #noteIfReplaced(job: DeepReadonly<Job>): void {
+    if (isFinishedJob(job) || !isRunOfCronJob(job)) return;
+    const key = keyOf({ ...job.metadata, name: controllerOf(job)?.name ?? "" });
+    const cronJob = this.#cached.get(resources.cronJobs, key) as DeepReadonly<CronJob> | undefined;
+    if (cronJob?.spec.concurrencyPolicy !== "Replace") return;
+    this.#options.findings.workloads.runsOf(workloadOf(job).key).addReplaced(job, this.#env.clock.now());
   }
 
   #evaluateAffected(

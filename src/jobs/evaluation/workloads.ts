@@ -68,6 +68,8 @@ export interface RaisedAlert {
   readonly sinceMs: number;
   /** The message of the latest finding from its own check. */
   message: string;
+  /** Whether it began while other work of its owner or name had the same problem. Undefined until that's decided. */
+  isShared?: boolean;
   /** When a finding last showed its cause. */
   seenMs: number;
   /** A finding that alerts as another check, such as `crash-loop`, also has an alert of its own, for users who have muted this one. */

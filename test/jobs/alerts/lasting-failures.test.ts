@@ -6,6 +6,7 @@ import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { folderOf } from "../../cluster/sources/files.ts";
 import { type Exporter, startExporter } from "../../sidecar/stories/exporter.ts";
+import { addJob, addPod } from "../rig.ts";
 import { MINUTE } from "../../sidecar/stories/workloads.ts";
 
 let cluster: EmbeddedCluster;
@@ -150,6 +151,25 @@ describe("sites that are backed up in turn", () => {
   });
 });
 
+const named = (name: string): Partial<Run> => ({
+  metadata: { generateName: `${name}-`, labels: { "example.com/flow-run-name": name, flow: "refresh" } },
+  site: `run-${cluster.clock.now()}`,
+  pause: 60,
+});
+
+describe("Jobs that are named after their run", () => {
+  it("are one workload if each name is new", async () => {
+    const names = ["brave-otter", "calm-heron", "icy-eel", "keen-newt"];
+    expect(await play(".xx.", (index) => named(names[index]!))).toBe("-!!-");
+  });
+
+  it("alert about a name that keeps failing", async () => {
+    expect(await play("....x..x..x.", (index) => ({ ...named(`site-${"abc"[index % 3]}`), pause: 10 }))).toBe(
+      "-------!!!!!",
+    );
+  });
+});
+
 describe("Jobs whose last word may be random", () => {
   const labels = { "app.kubernetes.io/managed-by": "Helm" };
 
@@ -167,6 +187,95 @@ describe("Jobs whose last word may be random", () => {
   it("don't wait because other Jobs of the chart have succeeded", async () => {
     for (const site of ["first", "other"]) await run({ fails: false, site, metadata: { name: `app-${site}`, labels } });
     expect(await run({ fails: true, site: "third", metadata: { name: "app-third", labels } })).toBe(true);
+  });
+});
+
+describe("a CronJob that replaces its runs", () => {
+  it.each([
+    ["alerts once if every second run hangs", `..${"x.".repeat(13)}`, /^-{20,22}!+$/],
+    ["stays quiet if a run hangs now and then", `..${"x....".repeat(5)}`, /^-+$/],
+  ])("%s", async (_, results, expected) => {
+    const spec = { schedule: "*/5 * * * *", concurrencyPolicy: "Replace", successfulJobsHistoryLimit: 50 };
+    const { name, uid } = cluster.objects.create(resources.cronJobs, { metadata: { name: "probe" }, spec }).metadata;
+    const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+    await wait(4);
+    let alerts = "";
+    for (const result of results) {
+      const now = rfc3339(cluster.clock.now());
+      const metadata = { name: `probe-${cluster.clock.now() / MINUTE}`, ownerReferences };
+      const conditions = [{ type: "Complete", status: "True", lastTransitionTime: now }];
+      const hangs = result === "x";
+      const job = cluster.objects.create(resources.jobs, {
+        metadata,
+        status: hangs ? { startTime: now, active: 1 } : { conditions },
+      });
+      if (hangs) addPod(cluster, metadata.name, job.metadata.uid);
+      const status = hangs
+        ? { active: [{ name: metadata.name, uid: job.metadata.uid }] }
+        : { active: null, lastSuccessfulTime: now };
+      cluster.objects.patch(resources.cronJobs, name, { status: { lastScheduleTime: now, ...status } });
+      await wait(4);
+      alerts += /^stalewatch_finding_alert_since.*JobFailed/m.test(await exporter.scrape()) ? "!" : "-";
+      await wait(1);
+      if (hangs) cluster.objects.delete(resources.jobs, metadata.name, { propagationPolicy: "Background" });
+    }
+    expect(alerts).toMatch(expected);
+  });
+});
+
+it.each([
+  ["warns after two hours if its pods keep being evicted", 12, true],
+  ["stays quiet if they're only evicted for an hour", 4, false],
+])("a Job that ignores disruptions %s", async (_, evictions, alerts) => {
+  const status = { startTime: rfc3339(cluster.clock.now()), active: 1, ready: 1 };
+  const { uid } = addJob(cluster, "train", { spec: { podFailurePolicy: { rules: [] } }, status });
+  addPod(cluster, "train", uid, { metadata: { name: "train-bbbbb" } });
+  for (let index = 0; index < 12; index++) {
+    const [name, next] = [index, index + 1].map((number) => `train-bbbb${"bcdfghjklmnpq"[number]}`) as [string, string];
+    await wait(15);
+    if (index >= evictions) continue;
+    const involvedObject = { kind: "Pod", namespace: "default", name };
+    const event = { involvedObject, type: "Normal", reason: "Evicted", message: "Evicted pod: Underutilized" };
+    cluster.objects.create(resources.events, {
+      metadata: { name },
+      ...event,
+      lastTimestamp: rfc3339(cluster.clock.now()),
+    });
+    addPod(cluster, "train", uid, { metadata: { name: next } });
+    cluster.objects.delete(resources.pods, name, { gracePeriodSeconds: 0 });
+  }
+  await wait(2);
+  expect(/^stalewatch_finding_alert_since.*eviction-loop/m.test(await exporter.scrape())).toBe(alerts);
+});
+
+describe("eight subjects of one tool", () => {
+  it.each([
+    ["share an alert after the first, if all run out of memory", "OOMKilled", ["target=app-0", ""]],
+    [
+      "alert separately if only their exit code is the same",
+      "Error",
+      [0, 1, 2, 3, 4, 5, 6, 7].map((n) => `target=app-${n}`),
+    ],
+  ])("%s", async (_, reason, works) => {
+    const worksOfAlerts = async () =>
+      Array.from(
+        (await exporter.scrape()).matchAll(/^stalewatch_finding_alert_since.*/gm),
+        ([line]) => /work_name="(.*?)"/.exec(line)?.[1] ?? "",
+      );
+    for (let index = 0; index < 8; index++) {
+      const metadata = { name: `scan-${index}3fa9c01d`, labels: { target: `app-${index}` } };
+      const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(cluster.clock.now()) }];
+      const { uid } = addJob(cluster, metadata.name, { metadata, status: { conditions } });
+      const containerStatuses = [{ name: `image-${index}`, state: { terminated: { exitCode: 137, reason } } }];
+      addPod(cluster, metadata.name, uid, { status: { phase: "Failed", containerStatuses } });
+      await wait(3);
+      await exporter.scrape();
+    }
+    expect(await worksOfAlerts()).toEqual(works);
+    const text = /subject="Job default\/scan-73fa9c01d.*Other Jobs with the same problem: 6/;
+    expect(text.test(await exporter.scrape())).toBe(works.length === 2);
+    await restart();
+    expect((await worksOfAlerts()).toSorted()).toEqual(works.toSorted());
   });
 });
 

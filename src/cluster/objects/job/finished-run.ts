@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
@@ -30,6 +31,8 @@ export interface FinishedRun {
    * with that name clears the failure.
    */
   readonly isRepeat?: boolean;
+  /** Its CronJob deleted it to start the next run. It counts as failed, but only toward the share of failures. */
+  readonly wasReplaced?: boolean;
   /** The Job's `inputHash`, unless all Jobs of its workload are known to do the same work. */
   readonly input?: number;
   /** Set if the part of its name that looks generated may be a word: its `inputHash`, or `NO_INPUT`. See `isAlike`. */
@@ -41,8 +44,11 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
   const endMs = finishedSince(job)?.sinceMs;
   const startMs = createdMs(job);
   if (endMs === undefined || Number.isNaN(startMs)) return undefined;
+  const { mayBeWord, runName } = workloadOf(job);
+  // A run with its own name has its own environment too, so only a name that recurs can show a subject.
+  const subject = runName === undefined ? job.spec.inputHash : crc32(runName);
   // A hook's input is its version, and a rollback to an earlier one is a repair.
-  const input = isRunOfCronJob(job) || isHook(job) || annotatedWorkload(job) ? undefined : job.spec.inputHash;
+  const input = isRunOfCronJob(job) || isHook(job) || annotatedWorkload(job) ? undefined : subject;
   return {
     job: job.metadata.name,
     createdMs: startMs,
@@ -51,8 +57,15 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
     laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
     isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
     ...(input !== undefined && { input }),
-    ...(workloadOf(job).mayBeWord && { wordInput: job.spec.inputHash ?? NO_INPUT }),
+    ...(mayBeWord && { wordInput: job.spec.inputHash ?? NO_INPUT }),
   };
+}
+
+/** Returns the run of an unfinished Job that `concurrencyPolicy: Replace` has deleted at `endMs`. */
+export function toReplacedRun(job: DeepReadonly<Job>, endMs: number): FinishedRun {
+  const startMs = createdMs(job);
+  const times = { createdMs: startMs, endMs, laterFromMs: startMs + 1 };
+  return { job: job.metadata.name, ...times, hasFailed: true, isRemembered: false, wasReplaced: true };
 }
 
 /**

@@ -72,7 +72,15 @@ function replaceProvenParts(name: string, { createdMs, generateName, isFromHelm 
     .replaceAll(EPOCH, (text: string, seconds: string | undefined, minutes: string) =>
       replace(text, seconds === undefined ? Number(minutes) * 60_000 : Number(seconds) * 1_000),
     );
-  return isFromHelm && pattern === name ? name.replace(HELM_SUFFIX, "*") : pattern;
+  if (pattern !== name) return pattern;
+  return isFromHelm ? name.replace(HELM_SUFFIX, "*") : replaceUnpaddedTime(name, createdMs);
+}
+
+/** Percona writes 4 March 2026, 05:06:07 as `202634567`. That can't be parsed, but it starts with the day of the creation. */
+function replaceUnpaddedTime(name: string, createdMs: number): string {
+  const created = new Date(createdMs);
+  const day = `${created.getUTCFullYear()}${created.getUTCMonth() + 1}${created.getUTCDate()}`;
+  return name.replace(/(?<=-)\d{9,14}(?=$|-)/, (digits) => (digits.startsWith(day) ? "*" : digits));
 }
 
 function isNear(ms: number, createdMs: number): boolean {

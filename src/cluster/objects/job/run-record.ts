@@ -7,7 +7,7 @@
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
-import { type FinishedRun, isAlike, toFinishedRun } from "./finished-run.ts";
+import { type FinishedRun, isAlike, toFinishedRun, toReplacedRun } from "./finished-run.ts";
 import { type InputResult, maskedSinceMs, withInputOf } from "./input-results.ts";
 import { hasFixedName } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
@@ -132,13 +132,18 @@ export class RecordOfRuns implements SavedRuns {
     this.#addRun(run, run.hasFailed && mayHideFixedName(job));
   }
 
+  /** Call this once for an unfinished Job that its CronJob has replaced. */
+  addReplaced(job: DeepReadonly<Job>, now: number): void {
+    this.#addRun(toReplacedRun(job, now), false);
+  }
+
   #has(run: FinishedRun): boolean {
     return this.recent.some((other) => isSameRun(other, run));
   }
 
   #addRun(run: FinishedRun, mayBeFixed: boolean): void {
-    if (run.hasFailed) this.#addFailure(run, mayBeFixed);
-    else this.#addSuccess(run);
+    if (!run.hasFailed) this.#addSuccess(run);
+    else if (!run.wasReplaced) this.#addFailure(run, mayBeFixed);
     const runs = [...this.recent, run].sort(byEnd);
     this.earlier = withRuns(this.earlier, runs.slice(0, -MAX_RECENT));
     this.recent = runs.slice(-MAX_RECENT);

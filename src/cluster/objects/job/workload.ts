@@ -23,6 +23,8 @@ export interface JobWorkload {
   readonly name: string;
   /** The guessed part may be an ordinary word, so only their specs can show that two such Jobs do the same work. */
   readonly mayBeWord?: boolean;
+  /** The Job is named after its run, whose name may be random or may say what it works on. */
+  readonly runName?: string | undefined;
   /** The labels in `key`, which may have had to shorten them. Such as `repo-name=wiki`. */
   readonly labels?: readonly string[];
 }
@@ -30,6 +32,9 @@ export interface JobWorkload {
 /** Labels that name a run, an attempt or a version, such as `controller-uid`, `run_id`, `try_number` or `helm.sh/chart`. */
 const PER_RUN_LABEL =
   /(?:^|[-/._])(?:uid|job[-_]?(?:name|id|uuid)|(?:pipeline|request|trace|workflow)[-_]?(?:id|uuid)|(?:attempt|build|chart|checksum|commit|digest|execution|generation|hash|retry|revision|run|sha|tag|timestamp|try|version)(?:[-_]?(?:count|date|id|name|num|number|uuid))?)$/i;
+
+/** Such as Prefect's `flow-run-name`. */
+const RUN_NAME_LABEL = /run[-_]name$/;
 
 /** Labels that are the same for all Jobs of a tool, and would only clutter the name of the work. */
 const BOILERPLATE_LABEL = /(?:^|\/)(?:managed-by|heritage)$/;
@@ -86,11 +91,15 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
     runValues: Object.entries(labels).flatMap(([key, value]) => (namesRun(key) ? value : [])),
   };
   if (owner) return identifyOwned(job, owner, hints);
-  const { proven, guessed, mayBeWord } = findPatterns(name, hints);
+  const { proven, mayBeWord, ...patterns } = findPatterns(name, hints);
+  const runName = Object.entries(labels).find(
+    ([key, value]) => RUN_NAME_LABEL.test(key) && generateName === `${value}-`,
+  )?.[1];
+  const guessed = runName === undefined ? patterns.guessed : "*";
   const keyFor = (pattern: string): string =>
     joinKey(`${namespace}/Job/${pattern}`, selectLastingLabels(job, pattern, pattern));
   const lasting = selectLastingLabels(job, guessed, guessed);
-  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed, mayBeWord, labels: lasting };
+  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed, mayBeWord, runName, labels: lasting };
 }
 
 /**

@@ -168,14 +168,11 @@ describe("a dump is evaluated as of", () => {
     expect(linesOf(report)).toEqual([`Job a image-pull ${line}`]);
   });
 
-  it.each([
-    [HOUR, "warning"],
-    [2 * DAY, "info"],
-  ])("the time that makes a failure least urgent, up to %i ms later", async (ms, severity) => {
+  it.each([HOUR, 2 * DAY])("a time at which a failure is recent, if the file is from up to %i ms later", async (ms) => {
     const conditions = [{ type: "Failed", status: "True", lastTransitionTime: iso(CREATED_MS) }];
     const files = { "a.json": jsonList([wireJob("a", { status: { conditions } })]) };
     const { report } = await reportOf(files, { modifiedMs: CREATED_MS + ms });
-    expect(linesOf(report)).toEqual([`Job a job-failed ${severity} unknown`]);
+    expect(linesOf(report)).toEqual(["Job a job-failed warning unknown"]);
   });
 
   it("the last renewal of a lease", async () => {
