@@ -20,7 +20,7 @@ const DIGEST = `sha256:${"3fa9c01d".repeat(8)}`;
 
 function crashedAt(time: string): object {
   const lastState = { terminated: { exitCode: 3, reason: "Error", startedAt: time, finishedAt: time } };
-  return { name: "main", restartCount: 5, lastState, state: { waiting: { reason: "CrashLoopBackOff" } } };
+  return { name: "main", restartCount: 12, lastState, state: { waiting: { reason: "CrashLoopBackOff" } } };
 }
 
 /** Each problem has its own namespace, and so its own message. */
