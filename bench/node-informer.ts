@@ -2,7 +2,8 @@
 //
 // A real API server makes one pod and one custom resource, and a small TLS server then serves copies with their own names, UIDs,
 // addresses and times. Each side lists them, receives a burst that updates every object at least once, and then 1,000 updates a second.
-// The figures are CPU time and the whole process's memory, so other work on the machine matters little. The goal is half of client-node's
+// The figures are CPU time and the whole process's memory. Both sides run at once, so that other work on the machine affects them alike.
+// The goal is half of client-node's
 // CPU time per event and half its live memory, and more than client-node's is a regression.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -30,15 +31,15 @@ export const nodeInformer: Benchmark = {
   name: "node-informer",
   missing: () => (missingTools(TOOLS).length > 0 ? missingLine(TOOLS) : undefined),
   async run() {
-    // The program runs the built package, as a user would. Stripping the types of the source would add 11 MB.
+    // The program runs the built package, as a user would.
     execFileSync(process.execPath, [join(import.meta.dirname, "../scripts/build.ts")], { stdio: "inherit" });
     const folder = folderUntilExit();
     await writeObjects(folder);
     const figures: Comparison[] = [];
     for (const [type, count] of SCENES) {
       const burst = Math.max(count, MIN_BURST);
-      const ours = await play("stalewatch", join(folder, type), type, count, burst);
-      const theirs = await play("client-node", join(folder, type), type, count, burst);
+      const playAs = (side: string): Promise<Run> => play(side, join(folder, type), type, count, burst);
+      const [ours, theirs] = await Promise.all([playAs("stalewatch"), playAs("client-node")]);
       const beside = (what: string, unit: string, goal: number, of: (run: Run) => number): Comparison =>
         compare({
           name: `${count} ${type}: ${what}`,

@@ -89,7 +89,7 @@ const server = createServer(authority.issue("kube-apiserver"), (request, respons
 await once(server.listen(0, "127.0.0.1"), "listening");
 const cluster = {
   server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
-  "insecure-skip-tls-verify": true,
+  "certificate-authority": authority.ca.certFile,
 };
 writeFileSync(
   kubeconfig,

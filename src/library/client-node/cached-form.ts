@@ -7,9 +7,12 @@ import type { DeepReadonly, KubeObject } from "../kube/index.ts";
 
 const ORIGINAL: unique symbol = Symbol("original");
 
-/** The copy is frozen already, because pending writes would otherwise freeze the parts that it shares with the original. */
+/**
+ * The copy is frozen, so that the cache leaves it as it is. Pending writes would otherwise freeze the parts that it shares with the
+ * original, and the store would make it keep the labels of an older version alive.
+ */
 export function cachedForm(original: { readonly metadata?: unknown }): KubeObject {
-  const metadata = { ...(original.metadata as KubeObject["metadata"]) };
+  const metadata = Object.freeze({ ...(original.metadata as KubeObject["metadata"]) });
   return Object.freeze({ ...original, metadata, [ORIGINAL]: original });
 }
 

@@ -28,10 +28,8 @@ it("the SDK that controllers have started runs until the last one ends", async (
   expect(warn).not.toHaveBeenCalled();
 });
 
-it.each([
-  ["with a registry", { registry: new Registry() }],
-  ["without a registry", {}],
-])("a controller %s exports its metrics over OTLP", async (_, options) => {
+/** Starts a collector that the OTEL_* variables point to. Returns the last body by path. */
+async function collect(): Promise<Map<string | undefined, string>> {
   const received = new Map<string | undefined, string>();
   const collector = createServer((request, response) => {
     void text(request).then((body) => (received.set(request.url, body), response.end("{}")));
@@ -41,6 +39,26 @@ it.each([
   vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", `http://127.0.0.1:${(collector.address() as AddressInfo).port}`);
   vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
   vi.stubEnv("OTEL_METRICS_EXPORTER", "otlp");
+  return received;
+}
+
+it("an informer without a controller exports its metrics over OTLP", async () => {
+  const received = await collect();
+  vi.stubEnv("OTEL_METRIC_EXPORT_INTERVAL", "20");
+  const informer = fixedInformer();
+  await informer.start();
+  await expect.poll(() => received.get("/v1/metrics"), { timeout: 30_000 }).toContain("stalewatch_own_cache_state");
+  // Unlike `stop`, the release of a hold waits for the last export.
+  const hold = informer.hold();
+  await informer.stop();
+  await hold.release();
+});
+
+it.each([
+  ["with a registry", { registry: new Registry() }],
+  ["without a registry", {}],
+])("a controller %s exports its metrics over OTLP", async (_, options) => {
+  const received = await collect();
   const stop = new AbortController();
   const warn = vi.fn<typeof noopLog.warn>();
   const env = { log: { ...noopLog, warn } };
