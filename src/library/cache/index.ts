@@ -20,7 +20,6 @@ export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions, uniqueCacheName } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";
 export {
-  CLIENT_NODE_PREFIX,
   cacheLabels,
   cacheMetrics,
   type FailureReason,

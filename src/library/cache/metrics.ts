@@ -22,9 +22,6 @@ import {
   versionToMetric,
 } from "../kube/index.ts";
 
-/** The label `name` starts with this if the cache follows an informer of client-node, which requests no bookmarks. */
-export const CLIENT_NODE_PREFIX = "client-node-";
-
 const FAILURES = [
   /** No response, or a broken connection. */
   "unreachable",

@@ -93,7 +93,7 @@ export class ApplicationList {
     return this.#isIncomplete ? undefined : page;
   }
 
-  /** Returns undefined if the function takes too long. */
+  /** Returns undefined if the function takes too long, or no longer returns a list. */
   async #call({ clock }: Env, signal: AbortSignal): Promise<Record<string, unknown> | undefined> {
     const listing = (async (): Promise<unknown> => this.#options.list())();
     try {
@@ -106,6 +106,8 @@ export class ApplicationList {
     const result = await listing;
     const list = isRecord(result) && "body" in result ? result["body"] : result;
     if (isRecord(list) && "items" in list && Array.isArray(list["items"] ?? [])) return list;
+    // A function that has worked before has probably swallowed an error, which must not stop the informer.
+    if (this.#hasListed) return undefined;
     throw this.#mismatch("no items", "return the whole response of the list call");
   }
 

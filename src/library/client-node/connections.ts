@@ -7,7 +7,7 @@ import {
   transportOf,
 } from "../kube/index.ts";
 
-export interface InformerConnection {
+interface InformerConnection {
   readonly client: KubeClient;
   close(): Promise<void>;
 }

@@ -2,11 +2,10 @@
 //
 // A cache can only run once. So when an application stops its informer and starts it again, a new cache takes over the
 // objects and the version of the old one, and the handlers only hear about what has changed since.
-import { getOrCreate, type Meter, noopTracer } from "../base/index.ts";
+import { errorFields, getOrCreate, type Meter, noopTracer, StalewatchError } from "../base/index.ts";
 import { Informer, type InformerEvent, uniqueCacheName } from "../cache/index.ts";
 import { auditEveryMsOf, OwnCacheState } from "../controller/index.ts";
 import {
-  ApiError,
   isExpired,
   isVersionTooLarge,
   type KubeClient,
@@ -53,6 +52,9 @@ const RELIST_AFTER_MS = 500;
  * change takes over after one more second.
  */
 const TRIAL_DELAY = { ms: 28_000, jitterMs: 1_000 };
+
+/** The codes of errors that no retry can fix. */
+const MISTAKES: ReadonlySet<string> = new Set(["BAD_ARGUMENTS", "BAD_SELECTOR"]);
 
 /** The running caches of each registry, whose names must differ. */
 const running: WeakMap<Meter, Set<Informer>> = new WeakMap();
@@ -155,7 +157,7 @@ export class InformerRun {
     try {
       yield* list?.pages(client, env, signal) ?? client.list(resource, { ...scope, signal });
     } catch (thrown) {
-      if (!(thrown instanceof ApiError) && !signal.aborted) this.#fail(thrown);
+      if (thrown instanceof StalewatchError && MISTAKES.has(thrown.code)) this.#fail(thrown);
       throw thrown;
     }
   }
@@ -218,7 +220,7 @@ export class InformerRun {
     this.#failed.abort(thrown);
     this.stop();
     if (this.#attempt) return this.#attempt.reject(thrown);
-    env.log.error("Informer has stopped", { error: thrown });
+    env.log.error("Informer has stopped", errorFields(thrown));
     emit("error", thrown);
   }
 }

@@ -253,6 +253,16 @@ describe("a list function", () => {
     expect(app.logged).toEqual(logged.map((pattern) => expect.stringMatching(pattern)));
   });
 
+  it("that swallows an error during a relist doesn't stop the informer", async () => {
+    await using app = program(() => (app.lists > 1 ? Promise.resolve(undefined as never) : listJobs()));
+    await app.start();
+    cluster.faults.dropNext(resources.jobs, 1);
+    create("a");
+    cluster.faults.expire(resources.jobs);
+    await advance(5);
+    expect([app.events, app.lists]).toEqual([["add a"], 2]);
+  });
+
   it("that returns more than the path is logged", async () => {
     create("b", "bank");
     await using app = program(listJobs, "/apis/batch/v1/namespaces/shop/jobs");

@@ -161,7 +161,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     const paths = [`${jobs}/${(await cluster.raw.get(jobs)).items?.[0]?.metadata.name}`, `${reportsIn("plain")}/sales`];
     const look = async (): Promise<boolean> => {
       const looking = stalewatch("lag", ...flags, ...times);
-      // Without bookmarks, only a change that the command sees can show how far an informer is.
+      // Between bookmarks, only a change that the command sees can show how far an informer is.
       do await forEach(paths, (path) => cluster.raw.patch(path, { metadata: { labels: { at: String(Date.now()) } } }));
       while (!(await Promise.race([looking, pause(2_000)])));
       const { stdout, stderr } = await looking;
