@@ -41,6 +41,23 @@ spec:
               "program", "$1$2$3", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|((?:kube|cloud)-(?:apiserver|controller-manager|scheduler))-.+|(.+?)(?:(?:-[0-9]+){4}|-[0-9]+|-[^-aeiouy]{5,15})"),
               "program_id", "/", "namespace", "program"),
               "program", "$1", "exported", "(.+)")
+        # The processes that the dashboards show. That leaves out the sidecar, the kubelet, which only has queues
+        # for its certificates and logs, and the API server, unless it also runs the Kubernetes controllers, as in
+        # k3s.
+        - record: instance:stalewatch_internal_listed:info
+          expr: |-
+            instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) (
+              last_over_time(workqueue_adds_total{name!~"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+"}[5m])
+              or leader_election_master_status
+              or stalewatch_program_info
+              or stalewatch_own_cache_state
+            )
+            unless on (cluster, job, instance) (
+              last_over_time(stalewatch_check_threshold_seconds{check="job-failed"}[5m])
+              or last_over_time(workqueue_adds_total{name="autoregister"}[5m])
+                unless ignoring (name) last_over_time(workqueue_adds_total{name="deployment"}[5m])
+            )
     - name: stalewatch.apiserver
       rules:
         # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of

@@ -9,12 +9,22 @@ import { FLEET, type FleetSize } from "./fleet/series.ts";
 
 const CHECKOUT = join(import.meta.dirname, "..");
 const TEN_TIMES: FleetSize = { clusters: 10 * FLEET.clusters, operators: 10 * FLEET.operators, jobs: 10 * FLEET.jobs };
+/** Small enough to load a whole day, which shows the cost of long ranges. */
+const ONE_CLUSTER: FleetSize = { clusters: 1, operators: 20, jobs: 1_000 };
+const DAY_MINUTES = 25 * 60;
 const RUNS = 3;
 const STEP_SECONDS = 60;
 
 /** The most CPU time next to the last release. At ten times the size, each may cost twelve times as much. */
 const GOALS: Readonly<Record<string, number>> = { rules: 1, controllers: 0.5, "sync-period": 0.1, jobs: NO_GOAL };
 const SCALING_GOAL = 12;
+
+const PART_NAMES: Readonly<Record<string, string>> = {
+  rules: "one evaluation of the rules",
+  "day rules": "one evaluation of the rules, one cluster with 25 hours",
+  "day templates": "the templates of its alerts",
+  "day table": "the table of programs, one cluster with 25 hours",
+};
 
 type Workloads = Readonly<Record<string, readonly FleetQuery[]>>;
 type Costs = ReadonlyMap<string, QueryCost>;
@@ -105,10 +115,21 @@ async function costsIn(size: FleetSize, { rules }: Mixin, ...sets: readonly Work
   return { series, costs };
 }
 
+/** Measures the rules, their templates and the table of programs in one cluster that has more than a day of history. */
+async function costsAfterDay({ rules, workloads }: Mixin): Promise<Costs> {
+  await using fleet = await LoadedFleet.start(ONE_CLUSTER, DAY_MINUTES);
+  await fleet.addResultsOf(rules);
+  return await measure(fleet, {
+    "day rules": workloads["rules"] ?? [],
+    "day templates": fleet.templateQueries,
+    "day table": workloads["controllers"]?.filter(({ range }) => !range) ?? [],
+  });
+}
+
 function figures(ours: Costs, peer: string, others: Costs, goalOf: (name: string) => number): Comparison[] {
   return [...ours].flatMap(([part, { cpuSeconds, samples }]) => {
     const other = others.get(part) ?? { cpuSeconds: Number.NaN, samples: Number.NaN };
-    const name = part === "rules" ? "one evaluation of the rules" : `first screen of ${part}`;
+    const name = PART_NAMES[part] ?? `first screen of ${part}`;
     return [
       compare({ name, unit: "CPU s", ours: cpuSeconds, peer, peerValue: other.cpuSeconds, goal: goalOf(part) }),
       compare({ name, unit: "samples", ours: samples, peer, peerValue: other.samples, goal: NO_GOAL }),
@@ -119,7 +140,8 @@ function figures(ours: Costs, peer: string, others: Costs, goalOf: (name: string
 /**
  * Measures what the rules and each first screen cost Prometheus in a fleet of 30 clusters, 200 operators, 2,000 caches and 5,000 Jobs, and
  * in one that is ten times as large. Each version gets its own Prometheus with three hours of history, and each dashboard opens with its own time range. The queries go
- * by HTTP, and a figure is the median of three runs. Storing the results of rules and rendering the texts of alerts are not included.
+ * by HTTP, and a figure is the median of three runs. One cluster with 25 hours of history is measured too, with the queries
+ * of its alerts' templates. Storing the results of rules and rendering texts are not included.
  */
 export const prometheusCost: Benchmark = {
   name: "prometheus-cost",
@@ -130,8 +152,11 @@ export const prometheusCost: Benchmark = {
     const { series, costs } = await costsIn(FLEET, mixin, mixin.workloads, Object.fromEntries(sums));
     const [ours = new Map(), plain = new Map()] = costs;
     const all = figures(ours, "plain sums", plain, () => NO_GOAL);
+    const afterDay = await costsAfterDay(mixin);
+    if (versions.length === 0) all.push(...figures(afterDay, "nothing", new Map(), () => NO_GOAL));
     for (const { name, checkout } of versions) {
       const other = mixinOf(checkout);
+      all.push(...figures(afterDay, name, await costsAfterDay(other), () => NO_GOAL));
       const measured = await costsIn(FLEET, other, other.workloads);
       const [theirs = new Map()] = measured.costs;
       all.push(

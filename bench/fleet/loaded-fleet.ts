@@ -6,7 +6,7 @@ import { type FleetSeries, fleetSeries, type FleetSize } from "./series.ts";
 /** The ordinary cluster is scraped once a minute. */
 const SCRAPE_SECONDS = 60;
 /** Fills a graph of three hours, with the range of its first point. */
-const HISTORY_SECONDS = 190 * 60;
+const HISTORY_MINUTES = 190;
 /** For how long an alert has been active. */
 const ALERT_AGE_SECONDS = 15 * 60;
 const SERIES_PER_REQUEST = 500;
@@ -27,27 +27,41 @@ interface QueryResponse {
   readonly stats: { readonly samples: { readonly totalQueryableSamples: number } };
 }
 
+/** Returns the queries of an alert's templates, including those in branches that it wouldn't take. */
+function queriesIn(templates: string, labels: Sample["metric"]): FleetQuery[] {
+  const calls = templates.matchAll(/query "(.*?)"|printf `(.*?)`(.*?)\| query/g);
+  return Array.from(calls, ([, plain, format = "", args = ""]) => {
+    const values = Array.from(
+      args.matchAll(/\$labels\.(\w+)(?: "(.*?)")?/g),
+      ([, name = "", fallback = ""]) => labels[name] ?? fallback,
+    );
+    return { expr: plain ?? format.replaceAll("%q", () => JSON.stringify(values.shift() ?? "")) };
+  });
+}
+
 /** A Prometheus that contains the history of a fleet, and scrapes and evaluates nothing itself. */
 export class LoadedFleet implements AsyncDisposable {
   readonly url: string;
   /** The Unix time at which the history ends. */
   readonly endSeconds: number;
+  /** The queries that the templates of the due alerts send in each evaluation. `addResultsOf` fills it. */
+  readonly templateQueries: FleetQuery[] = [];
   readonly #prometheus: Prometheus;
   readonly #writer: RemoteWriter;
 
-  private constructor(prometheus: Prometheus) {
+  private constructor(prometheus: Prometheus, minutes: number) {
     this.#prometheus = prometheus;
     this.url = prometheus.url;
     this.endSeconds = SCRAPE_SECONDS * Math.floor(Date.now() / 1_000 / SCRAPE_SECONDS);
-    const scrapes = HISTORY_SECONDS / SCRAPE_SECONDS;
+    const scrapes = (60 * minutes) / SCRAPE_SECONDS;
     const offsets = Array.from({ length: scrapes }, (_, index) => (index - scrapes + 1) * SCRAPE_SECONDS - 10);
     this.#writer = new RemoteWriter(this.url, this.endSeconds, offsets);
   }
 
-  static async start(size: FleetSize): Promise<LoadedFleet> {
+  static async start(size: FleetSize, minutes: number = HISTORY_MINUTES): Promise<LoadedFleet> {
     // Prometheus accepts samples that are up to half a block older than its newest.
-    const args = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=24h", "--query.timeout=20m"];
-    const fleet = new LoadedFleet(await Prometheus.start({ args, config: { scrape_configs: [] } }));
+    const args = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=96h", "--query.timeout=20m"];
+    const fleet = new LoadedFleet(await Prometheus.start({ args, config: { scrape_configs: [] } }), minutes);
     for (const series of fleetSeries(size, fleet.endSeconds)) await fleet.#writer.write(series);
     return fleet;
   }
@@ -58,9 +72,13 @@ export class LoadedFleet implements AsyncDisposable {
    */
   async addResultsOf({ groups }: RuleFile): Promise<number> {
     let recorded = 0;
-    for (const { record, alert = "", expr, labels = {} } of groups.flatMap(({ rules }) => rules)) {
+    for (const { record, alert = "", expr, labels = {}, annotations = {} } of groups.flatMap(({ rules }) => rules)) {
       const { result } = await this.#ask({ expr });
       if (record) recorded += result.length;
+      else
+        this.templateQueries.push(
+          ...result.flatMap(({ metric }) => queriesIn(Object.values(annotations).join(""), metric)),
+        );
       const all = result.flatMap(({ metric, value }): FleetSeries[] => {
         if (record) return [{ labels: { ...metric, __name__: record }, at: () => Number(value[1]) }];
         return this.#alertSeries(alert, metric, labels["severity"] ?? "");
@@ -72,9 +90,7 @@ export class LoadedFleet implements AsyncDisposable {
   }
 
   #alertSeries(alertname: string, metric: Sample["metric"], severity: string): FleetSeries[] {
-    const { namespace, program } = metric;
     const labels = {
-      ...(program && { program_id: `${namespace}/${program}` }),
       ...(!severity.includes("{{") && { severity }),
       ...metric,
       alertname,

@@ -1,7 +1,7 @@
+import { NAMES } from "../alerting/index.ts";
 import { responseTimes } from "./response-times.ts";
-import { libraryMetrics, workGraphs } from "./overview.ts";
+import { libraryMetrics, queueWait } from "./overview.ts";
 import {
-  CLUSTER,
   controllerVariables,
   type DashboardSpec,
   needsSidecar,
@@ -9,28 +9,28 @@ import {
   PER_MINUTE,
   PROCESS,
 } from "./panels.ts";
-import { programCounts, programTable } from "./program-table.ts";
-import { highestOf, labeled, meanOf, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
+import { programTable } from "./program-table.ts";
+import { highestOf, meanOf, type Naming, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
 import { queuePanels, sidecarQueues } from "./queues.ts";
 import { intervals, latenessOfRequeues, requeues } from "./requeues.ts";
 import { skippedReconciles } from "./skips.ts";
 import { cacheVersions, lag, staleCaches, versionsBehind, waitForCache } from "./stale-caches.ts";
 
 /** Includes the sidecar. */
-const CLIENTS = `workqueue_adds_total{${PROCESS}}`;
+const CLIENTS: Naming = { record: NAMES };
 
-const CACHE_FAILURES = labeled("line", {
+const CACHE_FAILURES: Readonly<Record<string, string>> = {
   "failed watches": rateOf(
     "stalewatch_watch_restarts_total",
-    `${CLUSTER}, reason!~"ended|relist"`,
+    `${PROCESS}, reason!~"ended|relist"`,
     "group, version, reason, purpose",
   ),
-  "failed lists": rateOf("stalewatch_list_failures_total", CLUSTER, "group, version, reason, purpose"),
-  "lost events": rateOf("stalewatch_missed_watch_events_total", CLUSTER, "group, version, change"),
-  "frozen watches": rateOf("stalewatch_watch_renewals_total", `${CLUSTER}, result="missed_changes"`, "group, version"),
-  timeouts: rateOf("stalewatch_stale_sync_timeouts_total", CLUSTER, "group, controller, write"),
-});
-const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code!~"2..|3..|404"`, "method, host");
+  "failed lists": rateOf("stalewatch_list_failures_total", PROCESS, "group, version, reason, purpose"),
+  "lost events": rateOf("stalewatch_missed_watch_events_total", PROCESS, "group, version, change"),
+  "frozen watches": rateOf("stalewatch_watch_renewals_total", `${PROCESS}, result="missed_changes"`, "group, version"),
+  timeouts: rateOf("stalewatch_stale_sync_timeouts_total", PROCESS, "group, controller, write"),
+};
+const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${PROCESS}, code!~"2..|3..|404"`, "method, host");
 
 const failures: PanelSpec = {
   type: "graph",
@@ -42,17 +42,19 @@ const failures: PanelSpec = {
   quietUpTo: 0,
   noValue: "No requests have failed, or no controller exports request counts",
   queries: [
-    { legend: "{{resource}} cache, {{line}}", expr: perMinute(CACHE_FAILURES, "resource, line", CLIENTS) },
+    ...Object.entries(CACHE_FAILURES).map(([name, rates]) => {
+      return { legend: "{{resource}} cache", name, expr: perMinute(rates, "resource", CLIENTS) };
+    }),
     { legend: "status {{code}}", expr: perMinute(FAILED_REQUESTS, "code", CLIENTS) },
   ],
 };
 
 const REQUESTS = "rest_client_request_duration_seconds";
-const LATENCIES = labeled("line", {
-  p99: quantileOf(0.99, REQUESTS, CLUSTER, "verb, host"),
-  mean: meanOf(REQUESTS, CLUSTER, "verb, host"),
-  "event loop": peakOf(`nodejs_eventloop_lag_p99_seconds{${CLUSTER}}`),
-});
+const LATENCIES: Readonly<Record<string, string>> = {
+  p99: quantileOf(0.99, REQUESTS, PROCESS, "verb, host"),
+  mean: meanOf(REQUESTS, PROCESS, "verb, host"),
+  "event loop": peakOf(`nodejs_eventloop_lag_p99_seconds{${PROCESS}}`),
+};
 
 const latency: PanelSpec = {
   type: "graph",
@@ -61,19 +63,20 @@ const latency: PanelSpec = {
     "Request latency includes retries and time spent in the client's rate limiter, but not watches. If the Node.js event loop lags by more than 50 ms, the process needs more CPU.",
   unit: "s",
   noValue: "No controller exports request durations",
-  queries: [{ expr: highestOf(LATENCIES, "line", CLIENTS) }],
+  queries: Object.entries(LATENCIES).map(([name, series]) => ({ name, expr: highestOf(series, "", CLIENTS) })),
 };
 
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
-  question: "Which controllers are running, which of them have a problem, and why?",
+  question: "Which controllers have a problem, why, and how late are their caches?",
   variables: controllerVariables,
   filtersPods: true,
-  firstScreen: [...programCounts, ...libraryMetrics, programTable, ...workGraphs],
+  firstScreen: [programTable, ...libraryMetrics, lag, queueWait],
   rows: {
     "Which cache is stale, and why?": [
-      ...[lag, cacheVersions, skippedReconciles, requeues].map((graph) => ({ ...graph, width: 12 })),
+      ...[cacheVersions, skippedReconciles].map((graph) => ({ ...graph, width: 12 })),
+      { ...requeues, width: 24 },
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],

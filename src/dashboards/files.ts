@@ -2,8 +2,8 @@ import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/index.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
-import { countPanel, DATASOURCE, panelOf } from "./panel-json.ts";
-import { type DashboardSpec, type DashboardVariable, OF_ALERTS } from "./panels.ts";
+import { DATASOURCE, panelOf } from "./panel-json.ts";
+import { type DashboardSpec, type DashboardVariable, OF_ALERTS, type PanelSpec } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 const DASHBOARDS: readonly DashboardSpec[] = [jobsDashboard, controllersDashboard, syncPeriodDashboard];
@@ -21,23 +21,20 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   skipUrlSync: false,
 };
 
-/** Small, because `kubectl apply` copies each dashboard's ConfigMap into an annotation of at most 256 KiB. */
-function compactJson(dashboard: grafana.Dashboard): string {
-  const json = JSON.stringify(dashboard, (key, value: unknown) => (DEFAULTS[key] === value ? undefined : value));
-  // A line for each query and each large part keeps a diff readable. Within a string of JSON, these quotes would be escaped.
-  return `${json.replaceAll(/\{"expr":|(?<=,)"(?:title|fieldConfig|transformations|templating)":/g, "\n$&")}\n`;
+function jsonOf(dashboard: grafana.Dashboard): string {
+  return `${JSON.stringify(dashboard, (key, value: unknown) => (DEFAULTS[key] === value ? undefined : value), 1)}\n`;
 }
 
 /** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
     DASHBOARDS.map((spec) => {
-      return [`stalewatch-${spec.name}.json`, compactJson(withSelectorVariables(spec, settings))];
+      return [`stalewatch-${spec.name}.json`, jsonOf(withSelectorVariables(spec, settings))];
     }),
   );
 }
 
-/** The hidden variable that holds each selector of the settings. Hundreds of copies of a long one would not fit the ConfigMap. */
+/** The hidden variable that holds each selector of the settings. A copy of a long one in each query would not fit the ConfigMap. */
 export const SELECTOR_VARIABLES = [
   ["selector", "sidecars"],
   ["controllerSelector", "programs"],
@@ -94,12 +91,7 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const cluster = { name: "cluster", title: "Cluster", series, label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
   if (spec.filtersPods) builder.withVariable(podVariable());
-  for (const panel of spec.firstScreen) {
-    const { counts } = panel;
-    builder.withPanel(
-      counts ? countPanel(panel, inOrder.indexOf(counts.table) + 1, settings) : panelOf(panel, settings),
-    );
-  }
+  for (const panel of spec.firstScreen) builder.withPanel(panelOf(panel, settings));
   for (const [title, panels] of Object.entries(spec.rows)) {
     const row = new grafana.RowBuilder(title);
     for (const panel of panels) row.withPanel(panelOf(panel, settings));
@@ -111,7 +103,24 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   // Links to a panel need its id.
   const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
   for (const [index, panel] of panels.entries()) panel.id = index + 1;
+  place(panels, inOrder);
   return dashboard;
+}
+
+const GRID_COLUMNS = 24;
+
+/** Puts each panel to the right of the previous one, or into its own `column`, and as high as it fits. The builders can't stack panels. */
+function place(panels: readonly Pick<grafana.Panel, "gridPos">[], specs: readonly (PanelSpec | undefined)[]): void {
+  const heights = Array.from({ length: GRID_COLUMNS }, () => 0);
+  let next = 0;
+  for (const [index, panel] of panels.entries()) {
+    const { w = GRID_COLUMNS, h = 1 } = panel.gridPos ?? {};
+    const x = specs[index]?.column ?? (next + w > GRID_COLUMNS ? 0 : next);
+    const y = Math.max(...heights.slice(x, x + w));
+    panel.gridPos = { x, y, w, h };
+    heights.fill(y + h, x, x + w);
+    next = x + w;
+  }
 }
 
 /** The namespace of a Job is not that of a program, so a link from or to "Jobs" keeps only the data source and the cluster. */

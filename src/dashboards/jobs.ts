@@ -54,7 +54,6 @@ const cronJobs: PanelSpec = {
   description:
     "A failure streak may be longer than shown. The sidecar only tracks the last 10 runs, and after a restart it only sees the Jobs that still exist. To see schedules and history, run: stalewatch cronjobs -n NAMESPACE",
   unit: "dtdurations",
-  width: 17,
   height: 6,
   noValue: "No sidecar is reporting any CronJobs",
   queries: [
@@ -119,7 +118,7 @@ const frequentWork: PanelSpec = {
   description:
     "Work that runs again within half an hour only alerts once it keeps failing, so its occasional failures show up here. Counts up to the last 20 runs that the sidecar has seen.",
   unit: "none",
-  noValue: "No frequent work has failed lately, or the sidecar is older than the dashboard",
+  noValue: "No frequent work has failed lately",
   queries: [
     { name: "Share", expr: `${FAILED_RUNS} / ${recentRuns()}` },
     { name: "Failed", expr: FAILED_RUNS },
@@ -196,21 +195,6 @@ export const jobsDashboard: DashboardSpec = {
     silentClusters,
     worstProblems,
     cronJobs,
-    {
-      type: "graph",
-      title: "Running and finished Jobs",
-      description: "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
-      unit: "short",
-      width: 7,
-      height: 6,
-      legendOrder: "names",
-      noValue: NO_JOBS,
-      queries: [
-        { ...perMinute("succeeded"), color: "green" },
-        { ...perMinute("failed"), color: "red" },
-        { name: "unfinished", color: "blue", expr: `sum by (cluster) (${MOST_RUNNING})` },
-      ],
-    },
   ],
   rows: {
     "How often does frequent work fail?": [frequentWork],
@@ -231,6 +215,21 @@ export const jobsDashboard: DashboardSpec = {
       },
     ],
     "Do Jobs start and end on time?": [
+      {
+        type: "graph",
+        title: "Running and finished Jobs",
+        description: "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
+        unit: "short",
+        width: 24,
+        height: 6,
+        legendOrder: "names",
+        noValue: NO_JOBS,
+        queries: [
+          { ...perMinute("succeeded"), color: "green" },
+          { ...perMinute("failed"), color: "red" },
+          { name: "unfinished", color: "blue", expr: `sum by (cluster) (${MOST_RUNNING})` },
+        ],
+      },
       {
         type: "graph",
         title: "Duration of successful runs",

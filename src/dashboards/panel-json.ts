@@ -6,7 +6,7 @@ import type { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-s
 import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
 import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/index.ts";
 import { MAX_LINES, type PanelQuery, type PanelSpec } from "./panels.ts";
-import { groupingLabels, rankedRows, refIdOf, tablePanel, thresholds } from "./table-json.ts";
+import { groupingLabels, refIdOf, tablePanel, thresholds } from "./table-json.ts";
 
 /** The data source that the user selects. */
 export const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
@@ -25,30 +25,9 @@ const MIN_STEP = "1m";
 /** The labels that say whose line it is. A legend opens with them, as in "prod/shop/orders: jobs cache". */
 const ORIGIN = ["cluster", "namespace", "program", "target"];
 
-/** Reuses the results of another panel, so it sends no queries. */
-const OTHER_PANEL = { type: "datasource", uid: "-- Dashboard --" };
-
-/** A stat that counts the rows of the table with this id. */
-export function countPanel(spec: PanelSpec, tableId: number, settings: MixinSettings): StatBuilder {
-  const { table = spec, fromRank = 0 } = spec.counts ?? {};
-  const { steps, rankField } = rankedRows(table, settings);
-  const filters = [{ fieldName: rankField, config: { id: "greaterOrEqual", options: { value: fromRank } } }];
-  const target = { refId: "A", panelId: tableId, _implementsDataqueryVariant: () => undefined };
-  return statPanel(spec)
-    .title(spec.title)
-    .description(spec.description)
-    .datasource(OTHER_PANEL)
-    .noValue(spec.noValue ?? "unknown")
-    .withTarget({ build: () => target })
-    .transformations([...steps, { id: "filterByValue", options: { type: "include", match: "all", filters } }])
-    .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["count"]).fields(`/^${table.ranking?.rank}/`));
-}
-
 export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
   const targets = spec.queries.map((query, index) => {
-    const target = new DataqueryBuilder()
-      .refId(refIdOf(index))
-      .expr(compact(adaptQuery(expressionOf(query, spec), settings)));
+    const target = new DataqueryBuilder().refId(refIdOf(index)).expr(adaptQuery(expressionOf(query, spec), settings));
     if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
     if (spec.hasSparkline)
       return target
@@ -74,21 +53,11 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
   return spec.type === "stat" ? builder : builder.overrideByRegexp("/.*/", [{ id: "noValue", value: "" }]);
 }
 
-/** Removes spaces, and shortens lists of strings. In the annotation of the ConfigMap, each double quote takes four bytes. */
-function compact(expr: string): string {
-  const stringOrSpaces = /(, )?"((?:[^"\\]|\\.)*)"| ?\(\w+(?:, \w+)*\)| [*/^] | \(1, /g;
-  return expr.replaceAll(stringOrSpaces, (all, comma?: string, text?: string) => {
-    if (text === undefined) return all.replaceAll(" ", "");
-    return comma && !/['"]/.test(text) ? `,'${text}'` : all;
-  });
-}
-
 /** Only a graph or a sparkline depends on the zoom. */
 function expressionOf({ expr, isBounded }: PanelQuery, { type, hasSparkline }: PanelSpec): string {
-  const line = expr.replaceAll(/(?<=\()\n *|\n *(?=\))/g, "").replaceAll(/\n +/g, " ");
-  if (hasSparkline) return line;
-  if (type !== "graph") return line.replaceAll("$__rate_interval", "5m");
-  return isBounded ? line : `topk(${MAX_LINES}, ${line})`;
+  if (hasSparkline) return expr;
+  if (type !== "graph") return expr.replaceAll("$__rate_interval", "5m");
+  return isBounded ? expr : `topk(${MAX_LINES}, ${expr})`;
 }
 
 function legendOf(query: PanelQuery, { hasProgramLast }: PanelSpec, settings: MixinSettings): string {
@@ -147,9 +116,6 @@ function graphPanel(spec: PanelSpec): TimeseriesBuilder {
     );
   for (const [index, { color }] of queries.entries()) {
     if (color) builder.overrideByQuery(refIdOf(index), [{ id: "color", value: { mode: "fixed", fixedColor: color } }]);
-  }
-  for (const [name, fixedColor] of Object.entries(spec.lineColors ?? {})) {
-    builder.overrideByName(name, [{ id: "color", value: { mode: "fixed", fixedColor } }]);
   }
   if (quietUpTo !== undefined) {
     builder.withOverride({

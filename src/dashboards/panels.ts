@@ -33,6 +33,8 @@ export interface PanelSpec {
   readonly unit: string;
   /** Number of the grid's 24 columns. */
   readonly width?: number;
+  /** The first of those columns, for a panel that goes below another instead of next to it. */
+  readonly column?: number;
   /** Number of the grid's rows, of 38 pixels each. */
   readonly height?: number;
   /** A stat is green below this value and red from it. A graph has a dashed line there. */
@@ -43,8 +45,6 @@ export interface PanelSpec {
   readonly quietUpTo?: number;
   /** Legends read "order in shop/orders". In a narrow graph, a long program name would hide what tells its lines apart. */
   readonly hasProgramLast?: true;
-  /** The colors of a graph's fixed lines, by their legends. */
-  readonly lineColors?: Readonly<Record<string, Color>>;
   /** The axis of a graph reaches at least this value. Defaults to 1. */
   readonly softMax?: number;
   /** A graph is red while a critical alert about a cache fires. */
@@ -55,23 +55,19 @@ export interface PanelSpec {
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
   readonly columns?: readonly ColumnSpec[];
   readonly ranking?: RowRanking;
-  /** A stat without queries of its own counts the rows of a table on the same screen that have at least this rank. */
-  readonly counts?: { readonly table: PanelSpec; readonly fromRank: number };
   /** A stat draws its value over the time range. */
   readonly hasSparkline?: true;
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
 
-/** Reduces the rows of a table to one for each key and cluster, and sorts them by their highest rank. */
+/** Reduces the rows of a table to one for each key and cluster, and sorts them by their highest rank. Each label comes from the highest series that has it. */
 interface RowRanking {
   readonly key: string;
   /** The name of the queries whose values are ranks. A row without a rank isn't shown. */
   readonly rank: string;
   /** A row without this label isn't shown either. */
   readonly name: string;
-  /** The labels that come from the series with the highest rank. Any other comes from the highest one that has it. */
-  readonly ofHighest: readonly string[];
   /** The hidden labels that links use, with the value for a row that lacks one. */
   readonly linkDefaults: Readonly<Record<string, string>>;
 }
@@ -84,7 +80,7 @@ export interface PanelQuery {
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
-  /** It chooses its worst lines itself. Any other query of a graph is cut to the highest values of each step. */
+  /** It limits its lines itself. Any other query of a graph is cut to the highest values of each step. */
   readonly isBounded?: true;
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
@@ -96,16 +92,16 @@ export interface ColumnSpec {
   readonly heading: string;
   /** The label that the column shows. Without one, it shows the values of the queries that are named like its heading. */
   readonly label?: string;
-  /** In pixels. A table has 59 for each column of the grid, less 10, and the cluster takes at least 100 of them. */
+  /** In pixels. On a laptop, a table has `PIXELS_PER_COLUMN` for each column of the grid, less 10, and the cluster takes at least 90. */
   readonly width: number;
   /** Takes an equal share of the remaining room, so that `width` is its minimum. */
   readonly grows?: boolean;
   /** Overrides the unit of the panel. */
   readonly unit?: string;
+  /** Defaults to 0 for a percentage, and otherwise to what Grafana finds fitting. */
+  readonly decimals?: number;
   /** The color of each value that is a rating, and the words that replace it. */
   readonly verdicts?: Readonly<Record<string, { readonly color: Color; readonly text?: string }>>;
-  /** The words that replace a label, by a regular expression for it. They can use its groups, such as $1. */
-  readonly patterns?: Readonly<Record<string, string>>;
   /** A number is red from this value. */
   readonly redFrom?: number;
   readonly links?: readonly Link[];
@@ -125,6 +121,9 @@ export type Link =
       readonly statusPath: string;
     };
 
+/** In a window of 1,100 pixels, which is what Grafana's menu leaves of a laptop's screen. */
+export const PIXELS_PER_COLUMN = 44.8;
+
 export const PER_MINUTE = "suffix:/min";
 
 /** The most lines that one query of a graph returns at a time. */
@@ -132,22 +131,24 @@ export const MAX_LINES = 10;
 
 export const CLUSTER = 'cluster=~"$cluster"';
 
-/** Matchers for the scrape jobs, processes and controllers that the user has selected in the dashboard's variables. They have no spaces, because every query repeats them. */
-export const SCRAPE_JOB: string = `${CLUSTER},namespace=~"$namespace",job=~"$job"`;
-export const PROCESS: string = `${SCRAPE_JOB},pod=~"$pod"`;
-export const CONTROLLER: string = `${PROCESS},controller=~"$controller"`;
+/** Matchers for the processes and controllers that the user has selected in the dashboard's variables. */
+export const PROCESS: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job", pod=~"$pod"`;
+export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
 /** Matchers for the alerts of the selected processes, and for those of the sidecar, which name none. */
 export const OF_ALERTS: string = `${CLUSTER}, namespace=~"$namespace|", job=~"$job|", controller=~"$controller|"`;
 
+/** A program that only has informers has no work queue. */
+const OF_PROGRAMS = ["workqueue_adds_total", "stalewatch_own_cache_state"].map((metric) => `${metric}{${CLUSTER}}`);
+
 export const controllerVariables: readonly DashboardVariable[] = [
-  { name: "namespace", title: "Namespace", series: `workqueue_adds_total{${CLUSTER}}`, label: "namespace" },
-  { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
+  { name: "namespace", title: "Namespace", series: OF_PROGRAMS, label: "namespace" },
+  { name: "job", title: "Scrape job", series: OF_PROGRAMS, label: "job" },
   { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
 
 /** Selects one series per sidecar. */
-export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER},check="job-failed"}`;
+export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
 
 /** A quantile of a histogram, whether Prometheus stores its native or its classic form. `sumOf` aggregates one form. */
 export function histogramQuantile(quantile: number, sumOf: (suffix: string, moreLabels: string) => string): string {

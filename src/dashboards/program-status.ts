@@ -1,49 +1,89 @@
-// What the queries about a program's status have in common. Each returns a rank, and Grafana shows the words of a program's highest one.
+// The queries behind the Status and Cause columns of the table of programs. They only read verdicts: the alerts, which follow the
+// user's thresholds, and the sidecar's findings. Each returns a rank, and Grafana shows the words of a program's highest one.
 //
-// When a watch dies, the library reports a stalled cache, its reconciles start to skip, and two alerts fire. All of these are about one
-// row, and the stalled cache has the highest rank, because it is the cause. The alerts are one source among four, so the row is there
-// without any rules.
-import { copyLabel, relabel, withLabel } from "../alerting/index.ts";
-import { FILLER, REASON_FILLER, type StatusSeverity } from "./problem-words.ts";
-import { ROW } from "./program-names.ts";
+// When an operator runs out of memory, StalewatchControllerDown fires, and the sidecar has a finding with the memory limit. Both
+// are about one row, and the finding ranks higher, because it names the cause.
+import { copyLabel, INSTANCE, NAMES, relabel, type Relabeling, STALE_INFO } from "../alerting/index.ts";
+import { CLUSTER, PROCESS } from "./panels.ts";
+import { NO_RULES } from "./problem-words.ts";
 
-/** The rows of problems that belong to no program. */
-export const API_SERVER = "API server";
-export const STALEWATCH = "Stalewatch";
+/** The labels that identify a row of the table. */
+export const ROW = "cluster, program_id";
 
-/** The lowest rank of each severity. Within one, causes get up to 99 more, so that they come before their symptoms. */
-export const RANKS: Readonly<Record<StatusSeverity, number>> = {
-  ok: 0,
-  info: 100,
-  pending: 200,
-  warning: 300,
-  critical: 400,
-};
+/** The sidecar calls its own caches those of the target `self`, which is also their id. */
+export const SELF: Relabeling = ["program", "Stalewatch", "program_id", "self"];
 
-/** Turns series into candidates for a row's status. */
-export function candidate(severity: StatusSeverity, precedence: number, problem: string, series: string): string {
-  return withLabel("status", `${severity}:${problem}`, `0 * (${series}) + ${RANKS[severity] + precedence}`);
+/** Within a severity, a more specific verdict gets up to 99 more. */
+const RANKS = { critical: 400, warning: 300, other: 200, remark: 100 } as const;
+const PRECEDENCE = { cluster: 90, finding: 80, program: 50, controller: 0 } as const;
+
+/** Gives the selected alerts their rank, and a `status` such as "critical:StalewatchControllerDown". */
+function ranked(matchers: string, precedence: number): string {
+  const alerts = (more: string = ""): string => `ALERTS{${CLUSTER}, ${matchers}${more}}`;
+  const ranks = `${RANKS.critical + precedence} * ${alerts(', alertstate="firing", severity="critical"')}
+or ${RANKS.warning + precedence} * ${alerts(', alertstate="firing", severity="warning"')}
+or ${RANKS.other + precedence} * ${alerts()}`;
+  return `label_join(${relabel(ranks, ["severity", "pending", "alertstate", "pending"])},\n  "status", ":", "severity", "alertname")`;
 }
 
-/**
- * Keeps the highest candidate of each row. Its `why` label selects the explanation, by its `reason` or else its problem, and names the
- * affected cache or controller. A `message` from the sidecar is shown as it is.
- */
-export function highest(candidates: string, ...labels: readonly string[]): string {
-  const keyed = relabel(
-    `topk by (${ROW}) (1, ${candidates})`,
-    ["key", "$1", "status", ".*:(.*)"],
-    copyLabel("reason", "key"),
-    ["padding", REASON_FILLER, "reason", ".+"],
-    ["part", "$1: ", "controller", "(.+)"],
-    ["part", "$1 cache: ", "resource", "(.+)"],
-  );
-  const explained = relabel(
-    `label_join(${keyed}, "why", "|", "key", "part", "padding")`,
-    ["why", `$1${FILLER}`, "why", "(.+)"],
-    // A space keeps the column in place while all is well.
-    ["why", " ", "status", "ok:.+"],
-    copyLabel("message", "why"),
-  );
-  return `max by (${[ROW, "status", "why", ...labels].join(", ")}) (${explained})`;
+// Grafana fills a label that only some series have with "", which would hide the cause from another query. So the alerts with and
+// without a cause have separate queries.
+const OF_PROGRAMS = `max by (${ROW}, status) (${ranked('program_id!="", controller=""', PRECEDENCE.program)})`;
+
+const OF_CONTROLLERS = `max by (${ROW}, status, why) (${relabel(
+  ranked('program_id!="", controller!="", controller=~"$controller"', PRECEDENCE.controller),
+  ["why", "Controller $1", "controller", "(.+)"],
+)})`;
+
+/** These belong to no program, so they bring their own rows, which no filter hides. */
+const OF_CLUSTER = `max by (${ROW}, program, status, why) (${relabel(
+  ranked('alertname=~"Stalewatch(ApiServer.+|Down|TargetDown|CollectorFailing)"', PRECEDENCE.cluster),
+  ["program_id", "self", "", ""],
+  ["program_id", "API server", "alertname", ".+ApiServer.+"],
+  copyLabel("program_id", "program"),
+  SELF,
+  ["why", "$1", "target", "(.*)"],
+)})`;
+
+function findings(severity: "critical" | "warning"): string {
+  const since = `stalewatch_controller_finding_since_timestamp_seconds{${CLUSTER}, severity="${severity}"}`;
+  return `${RANKS[severity] + PRECEDENCE.finding} * ${since} ^ 0`;
 }
+
+const FINDING = "cluster, controller, check";
+
+const OF_FINDINGS = `max by (${ROW}, status, why) (label_join(label_replace(
+  stalewatch_controller_finding_info{${CLUSTER}}
+  * on (${FINDING}) group_left (severity) topk by (${FINDING}) (1,
+    ${findings("critical")}
+    or ${findings("warning")}
+  ),
+  "why", "$1", "message", "(.*)"),
+  "status", ":", "severity", "check"))`;
+
+/** Names the cache behind a cache alert, with the reason that its library gives, or else its state according to the sidecar. */
+const STALE_CACHES = `group by (${ROW}, why) (label_join(topk by (${ROW}) (1,
+  (3 * ${STALE_INFO}{${CLUSTER}, state!="lagging"} or 2 * ${STALE_INFO}{${CLUSTER}})
+    * on (${INSTANCE}) group_left (program_id) group by (${INSTANCE}, program_id) (${NAMES}{${CLUSTER}})
+    and on (${ROW}) ALERTS{${CLUSTER}, alertname=~"Stalewatch(Watch.+|StaleSkips)"}
+  or label_replace(stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1, "reason", "$1", "state", "(.*)")
+    * on (cluster, target) group_left (program_id) topk by (cluster, target) (1, ALERTS{${CLUSTER}, alertname=~"StalewatchCache.+"})
+), "why", " cache: ", "resource", "reason"))`;
+
+/** Without the recording rule, scraped programs have no rows, and the table must not look complete. */
+const MISSING_RULES = `${RANKS.remark} * group by (${ROW}, program, status, why) (${relabel(
+  `workqueue_adds_total{${PROCESS}} unless on (cluster) ${NAMES}{${CLUSTER}}`,
+  ["program_id", "self", "", ""],
+  SELF,
+  ["status", NO_RULES, "", ""],
+  ["why", "Load Stalewatch's recording rules to see the scraped programs here", "", ""],
+)})`;
+
+export const STATUS_QUERIES: readonly string[] = [
+  OF_FINDINGS,
+  OF_PROGRAMS,
+  OF_CONTROLLERS,
+  OF_CLUSTER,
+  MISSING_RULES,
+  STALE_CACHES,
+];

@@ -1,48 +1,27 @@
 // Queries that turn the series of processes into one value per program, however often each process is scraped.
-import {
-  INSTANCE,
-  jobAsName,
-  PROGRAM,
-  PROGRAM_INFO,
-  scraped,
-  standbys,
-  withExportedName,
-  withLabel,
-} from "../alerting/index.ts";
-import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec, PROCESS, SIDECAR } from "./panels.ts";
+import { INSTANCE, LEADER, LISTED, NAMES, PROGRAM, withLabel } from "../alerting/index.ts";
+import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec } from "./panels.ts";
 
-const NAMES = `${PROGRAM_INFO}{${PROCESS}}`;
-/** A rate outlasts its process. */
-const RECENT_NAMES = `last_over_time(${NAMES}[$__rate_interval])`;
+/** Where the names of programs come from. */
+export interface Naming {
+  /** Defaults to the processes that the table of programs lists. */
+  readonly record?: string;
+  /** A metric of every process that should be shown if the rules aren't loaded. Defaults to that of a work queue. */
+  readonly metric?: string;
+}
 
 /**
- * Adds the label `program` to series with the labels of `INSTANCE`, and keeps those of the selected processes. A process that exports no
- * name must be among `unnamed`.
+ * Adds the `program` label to series with the labels of a process. It comes from the recording rule, as in the alerts. A graph must also
+ * work in a cluster without that rule, where the scrape job stands in for the name.
  */
-export function withProgram(expr: string, unnamed: string = WITH_QUEUES): string {
-  // An exported name has the value 1, so it wins.
-  const names = `topk by (${INSTANCE}) (1, ${withExportedName(RECENT_NAMES)} or ${jobAsName(`0 * (${unnamed})`)})`;
-  return `(${expr}) * on (${INSTANCE}) group_left (program) ${names} ^ 0`;
+export function withProgram(expr: string, { record = LISTED, metric = "workqueue_adds_total" }: Naming = {}): string {
+  return `(${expr})
+  * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${record}{${CLUSTER}}
+    or label_replace(${metric}{${CLUSTER}}, "program", "$1", "job", "(.*)") unless on (cluster) ${NAMES}{${CLUSTER}}) ^ 0`;
 }
-
-/** The processes with work queues, except the sidecar. It matches by instance, because a scrape job may cover other programs too. */
-const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, instance) ${SIDECAR}`;
-
-/** Omits the sidecar and the API server. In k3s, the API server's process also runs the Kubernetes controllers, so it stays. */
-export function exceptForeign(series: string, select: (selector: string) => string = String): string {
-  const queue = (name: string): string => select(`workqueue_adds_total{${CLUSTER},name="${name}"}`);
-  const apiServers = `${queue("autoregister")} unless ignoring (name) ${queue("deployment")}`;
-  return `${series} unless on (cluster, job, instance) (${select(SIDECAR)} or ${apiServers})`;
-}
-
-/** The only queues of the kubelet and the scheduler, which are for their certificates and logs. */
-export const CERTIFICATE_QUEUES = "(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+";
-
-/** The processes for a first screen. */
-export const WITH_CONTROLLERS: string = exceptForeign(`workqueue_adds_total{${PROCESS},name!~"${CERTIFICATE_QUEUES}"}`);
 
 export function exceptStandbys(series: string): string {
-  return `(${series} unless on (${INSTANCE}) ${standbys(scraped(CLUSTER))})`;
+  return `(${series} unless on (${INSTANCE}) max by (${INSTANCE}) (${LEADER}{${CLUSTER}}) == 0)`;
 }
 
 function listOf(...labels: readonly string[]): string {
@@ -50,13 +29,13 @@ function listOf(...labels: readonly string[]): string {
 }
 
 /** The value of the worst replica of each program. */
-export function highestOf(series: string, by: string, unnamed?: string): string {
-  return `max by (${listOf(PROGRAM, by)}) (${withProgram(series, unnamed)})`;
+export function highestOf(series: string, by: string, naming?: Naming): string {
+  return `max by (${listOf(PROGRAM, by)}) (${withProgram(series, naming)})`;
 }
 
 /** Adds up the replicas of each program. The series of one process may differ only in `by`, because other labels tell its scrapes apart. */
-export function totalOf(series: string, by: string, unnamed?: string): string {
-  return `sum by (${listOf(PROGRAM, by)}) (${highestOf(series, listOf("instance", by), unnamed)})`;
+export function totalOf(series: string, by: string, naming?: Naming): string {
+  return `sum by (${listOf(PROGRAM, by)}) (${highestOf(series, listOf("instance", by), naming)})`;
 }
 
 /** The rate of a counter, added up over the labels `without`. */
@@ -65,11 +44,11 @@ export function rateOf(counter: string, selector: string, without?: string): str
   return without ? `sum without (${without}) (${rate})` : rate;
 }
 
-export function perMinute(rates: string, by: string, unnamed?: string): string {
-  return `60 * ${totalOf(rates, by, unnamed)}`;
+export function perMinute(rates: string, by: string, naming?: Naming): string {
+  return `60 * ${totalOf(rates, by, naming)}`;
 }
 
-/** Combines series, and tells them apart by a label, so that one query looks up the programs of all. */
+/** Combines series, and tells them apart by a label. */
 export function labeled(label: string, seriesByValue: Readonly<Record<string, string>>): string {
   return Object.entries(seriesByValue)
     .map(([value, series]) => withLabel(label, value, series))

@@ -1,35 +1,22 @@
-import { queueAsController } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SIDECAR } from "./panels.ts";
-import {
-  durationGraph,
-  exceptStandbys,
-  highestOf,
-  labeled,
-  meanOf,
-  peakOf,
-  perMinute,
-  rateOf,
-  totalOf,
-} from "./programs.ts";
+import { durationGraph, exceptStandbys, highestOf, meanOf, peakOf, perMinute, rateOf } from "./programs.ts";
 
 /** A queue with more objects has a backlog, as for StalewatchQueueNotDraining. */
 export const BACKLOG = 20;
 
 /** Selects work queues by their name: those of kube-controller-manager and old controller-runtime have no label `controller`. */
-export const QUEUE: string = `${CLUSTER},name=~"$controller"`;
-/** Only those of the selected processes. */
-export const SELECTED_QUEUE: string = `${PROCESS},name=~"$controller"`;
+export const QUEUE: string = `${PROCESS}, name=~"$controller"`;
 
-const DEPTHS = queueAsController(exceptStandbys(peakOf(`workqueue_depth{${QUEUE}}`)));
+const DEPTHS = exceptStandbys(`max_over_time(workqueue_depth{${QUEUE}}[$__rate_interval])`);
 const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
 
 export const WAIT = "workqueue_queue_duration_seconds";
 
 /** The buckets of work queues are tenfold, so a quantile would show waits of 2 s as 5 s or 10 s. */
-const WAITS = labeled("line", {
+const WAITS: Readonly<Record<string, string>> = {
   mean: meanOf(WAIT, QUEUE),
   p50: `histogram_quantile(0.5, ${rateOf(WAIT, QUEUE)}) >= 0 unless ${WAIT}_count{${CLUSTER}}`,
-});
+};
 
 const durations = durationGraph("controller_runtime_reconcile_time_seconds", CONTROLLER, (series) =>
   highestOf(series, "controller"),
@@ -40,11 +27,11 @@ export const queuePanels: readonly PanelSpec[] = [
     type: "graph",
     title: "Queued objects",
     description:
-      "Peak queue depth in each interval, excluding standby replicas. Resyncs include the initial list, and are only processed when no changes are queued.",
+      "Recent peak depth of each queue, excluding standby replicas. Resyncs include the initial list, and are only processed when no changes are queued.",
     unit: "short",
     width: 12,
     noValue: "No controller exports workqueue_depth",
-    queries: [{ legend: "{{controller}} queue, {{priority}}", expr: totalOf(BY_PRIORITY, "controller, priority") }],
+    queries: [{ legend: "{{name}} queue, {{priority}}", expr: highestOf(BY_PRIORITY, "name, priority") }],
   },
   {
     type: "graph",
@@ -54,7 +41,11 @@ export const queuePanels: readonly PanelSpec[] = [
     unit: "s",
     width: 12,
     noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
-    queries: [{ legend: "{{name}} queue, {{line}}", expr: highestOf(WAITS, "name, line") }],
+    queries: Object.entries(WAITS).map(([name, waits]) => ({
+      legend: "{{name}} queue",
+      name,
+      expr: highestOf(waits, "name"),
+    })),
   },
   {
     type: "graph",
@@ -106,13 +97,13 @@ export const sidecarQueues: PanelSpec = {
     },
   ],
   columns: [
-    { heading: "Queue", label: "name", width: 200, grows: true },
-    { heading: "Queued", width: 130, unit: "short", redFrom: BACKLOG + 1 },
-    { heading: "Mean wait", width: 150 },
-    { heading: "Mean duration", width: 150 },
+    { heading: "Queue", label: "name", width: 140, grows: true },
+    { heading: "Queued", width: 100, unit: "short", redFrom: BACKLOG + 1 },
+    { heading: "Mean wait", width: 125 },
+    { heading: "Mean duration", width: 125 },
     { heading: "Longest in progress", width: 170 },
-    { heading: "Reconciles", width: 150, unit: PER_MINUTE },
-    { heading: "Errors", width: 150, unit: PER_MINUTE },
+    { heading: "Reconciles", width: 125, unit: PER_MINUTE },
+    { heading: "Errors", width: 125, unit: PER_MINUTE },
   ],
   sortBy: { Queued: "descending" },
 };

@@ -2,7 +2,6 @@ import { withLabel } from "../alerting/index.ts";
 import { recentMedian } from "./response-times.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
 import { durationGraph, highestOf, meanOf, perMinute, rateOf } from "./programs.ts";
-import { eachMinute, worstLines } from "./worst-lines.ts";
 
 const BY = "controller, interval";
 const LATENESS = "requeue_lateness_seconds";
@@ -16,13 +15,7 @@ export const requeues: PanelSpec = {
   noValue: "Needs a controller that exports requeues_total",
   queries: [
     {
-      ...eachMinute(
-        worstLines({
-          series: rateOf("requeues_total", CONTROLLER, "outcome"),
-          by: "interval, controller",
-          replicas: "sum",
-        }),
-      ),
+      expr: perMinute(rateOf("requeues_total", CONTROLLER, "outcome"), "interval, controller"),
       legend: "{{interval}} interval, {{controller}}",
     },
   ],
@@ -65,26 +58,26 @@ export const intervals: PanelSpec = {
       expr: highestOf(`requeue_interval_seconds{${CONTROLLER}}`, BY),
     },
     { name: "Mean requested", expr: highestOf(meanOf("requeue_delay_seconds", CONTROLLER), BY) },
-    { name: "Runs are late by", expr: `${LATE_RUNS} or ${LATE_CRONJOBS}` },
+    ...[LATE_RUNS, LATE_CRONJOBS].map((expr) => ({ name: "Runs are late by", expr })),
   ],
   columns: [
-    { heading: "Program", label: "program", width: 160 },
-    { heading: "Namespace", label: "namespace", width: 140 },
+    { heading: "Program", label: "program", width: 130 },
+    { heading: "Namespace", label: "namespace", width: 105 },
     {
       heading: "Controller",
       label: "controller",
-      width: 185,
+      width: 105,
       grows: true,
       links: [
         { title: "Show its queue and workers", dashboard: "sync-period", variables: { controller: "controller" } },
       ],
     },
-    { heading: "Interval", label: "interval", width: 185, grows: true },
-    { heading: "Configured", width: 120 },
-    { heading: "Mean requested", width: 140 },
-    { heading: "Fired", width: 110, unit: PER_MINUTE },
-    { heading: "Superseded", width: 110, unit: PER_MINUTE },
-    { heading: "Runs are late by", width: 150, redFrom: 30 },
+    { heading: "Interval", label: "interval", width: 105, grows: true },
+    { heading: "Configured", width: 95 },
+    { heading: "Mean requested", width: 125 },
+    { heading: "Fired", width: 80, unit: PER_MINUTE },
+    { heading: "Superseded", width: 100, unit: PER_MINUTE },
+    { heading: "Runs are late by", width: 125, redFrom: 30 },
   ],
   sortBy: { Fired: "descending" },
 };

@@ -1,16 +1,18 @@
+import { DEFAULT_MAX_WAIT_SECONDS } from "../library/tuning/index.ts";
 import { queueAsController } from "../alerting/index.ts";
 import {
   CLUSTER,
+  type ColumnSpec,
   CONTROLLER,
   controllerVariables,
   type DashboardSpec,
-  type PanelQuery,
   type PanelSpec,
   PER_MINUTE,
+  PROCESS,
 } from "./panels.ts";
-import { exceptStandbys, highestOf, peakOf, perMinute, rateOf, totalOf, WITH_CONTROLLERS } from "./programs.ts";
+import { exceptStandbys, highestOf, perMinute, rateOf, totalOf } from "./programs.ts";
 import { BACKLOG, QUEUE } from "./queues.ts";
-import { shareOfWorkers, waitForWorker, workByCause } from "./sync-period-work.ts";
+import { shareOfWorkers, waitForWorker, WAITS_FOR_WORKER, withoutWorkers, workByCause } from "./sync-period-work.ts";
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
@@ -24,15 +26,20 @@ function gauge(name: string): string {
 }
 
 /** The TypeScript library measures its resyncs, and the Go package estimates them. No program exports both. */
-function ofResyncs(name: string): string {
-  return `(${gauge(`stalewatch_sync_period_${name}`)} or ${gauge(`stalewatch_sync_period_estimated_${name}`)})`;
+function ofResyncs(valueOf: (prefix: string) => string): readonly string[] {
+  return ["stalewatch_sync_period", "stalewatch_sync_period_estimated"].map(valueOf);
 }
 
-const PERIOD = gauge("stalewatch_sync_period_seconds");
-const WORKERS = gauge("controller_runtime_max_concurrent_reconciles");
-/** The seconds that all workers need for one resync. */
-const RESYNC = `${ofResyncs("objects")} * ${ofResyncs("reconcile_seconds")} / ${WORKERS}`;
+const PERIOD = "stalewatch_sync_period_seconds";
+const WORKERS = "controller_runtime_max_concurrent_reconciles";
+const RECOMMENDED = "stalewatch_sync_period_recommended_seconds";
 
+/** The seconds that all workers need for one resync. */
+const RESYNCS = ofResyncs(
+  (prefix) => `${gauge(`${prefix}_objects`)} * ${prefix}_reconcile_seconds{${CLUSTER}} / ${WORKERS}{${CLUSTER}}`,
+);
+
+/** The worst replica, because the workers and the period are also those of one replica. */
 function perController(expr: string): string {
   return highestOf(expr, "controller");
 }
@@ -49,85 +56,107 @@ function depthOf(series: string): string {
   return queueAsController(exceptStandbys(`sum without (priority) (${series})`));
 }
 
-/** The worst replica, because the workers and the period are also those of one replica. */
-function perQueue(series: string): string {
-  return highestOf(series, "controller", WITH_CONTROLLERS);
-}
-
 const DEPTH = `workqueue_depth{${QUEUE}}`;
-const QUEUED = perQueue(depthOf(DEPTH));
+const PEAK_DEPTH = `max_over_time(${DEPTH}[$__rate_interval])`;
 
 /** The histogram counts a reconcile only when it ends. At least this many have not ended, one of them for a minute. */
 const HANGING = `workqueue_unfinished_work_seconds{${QUEUE}} / (workqueue_longest_running_processor_seconds{${CLUSTER}} > 60)`;
+const FINISHED = rateOf("workqueue_work_duration_seconds_sum", QUEUE);
 
-/** The seconds of work per second. */
-const WORK = `sum without (name) (${queueRate("workqueue_work_duration_seconds_sum")}) or ${queueAsController(HANGING)}`;
-const BUSY = perQueue(shareOfWorkers(WORK));
-
-/** The table has no room for another column, so the namespace follows the name of the program. */
-function withNamespace(query: PanelQuery): PanelQuery {
-  const joined = `label_join(${query.expr}, "program", " ", "program", "namespace")`;
-  return { ...query, expr: `label_replace(${joined}, "program", "$1", "program", "(.+) ")` };
+/** The share of busy workers, in programs that export their number and in those that don't. */
+function busy(work: string): readonly string[] {
+  return [shareOfWorkers, withoutWorkers].map((shareOf) => perController(shareOf(queueAsController(work))));
 }
+
+/** Fills the cells of a controller whose program doesn't export its period. A real value is higher, and wins. */
+const UNKNOWN = `-1 * ${perController(`${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0`)}`;
+
+const NAMES: readonly ColumnSpec[] = [
+  { heading: "Program", label: "program", width: 180 },
+  { heading: "Namespace", label: "namespace", width: 110 },
+  {
+    heading: "Controller",
+    label: "controller",
+    width: 170,
+    grows: true,
+    links: [
+      { title: "Show only this controller", dashboard: "sync-period", variables: { controller: "controller" } },
+      { title: "Show its lag and errors", dashboard: "controllers", variables: { controller: "controller" } },
+    ],
+  },
+];
 
 const controllers: PanelSpec = {
   type: "table",
   title: "Controllers",
   description:
-    "Busiest first. 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
+    "Busiest first. 'Wait' is how long a change waits for a worker, and 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. For any other controller, and before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
   unit: "s",
-  height: 7,
   noValue: NO_QUEUES,
   queries: [
-    { name: "Busy", expr: BUSY },
-    { name: "Queued", expr: QUEUED },
-    { name: "Workers", expr: perController(WORKERS) },
-    { name: "Objects", expr: perController(ofResyncs("objects")) },
-    { name: "Work per resync", expr: perController(RESYNC) },
-    { name: "Period", expr: perController(PERIOD) },
-    { name: "Recommended", expr: perController(gauge("stalewatch_sync_period_recommended_seconds")) },
-  ].map(withNamespace),
+    ...[perController(gauge(RECOMMENDED)), UNKNOWN].map((expr) => ({ name: "Recommended", expr })),
+    ...[perController(gauge(PERIOD)), UNKNOWN].map((expr) => ({ name: "Period", expr })),
+    ...WAITS_FOR_WORKER.map((expr) => ({ name: "Wait", expr })),
+    ...[FINISHED, HANGING].flatMap(busy).map((expr) => ({ name: "Busy", expr })),
+    { name: "Queued", expr: perController(depthOf(DEPTH)) },
+    { name: "Workers", expr: perController(gauge(WORKERS)) },
+  ],
   columns: [
-    { heading: "Program", label: "program", width: 270, grows: true },
+    ...NAMES,
+    { heading: "Recommended", width: 118, verdicts: { "-1": { color: "text", text: "run tune" } } },
     {
-      heading: "Controller",
-      label: "controller",
-      width: 270,
-      links: [
-        {
-          title: "Show only this controller",
-          dashboard: "sync-period",
-          variables: { controller: "controller" },
-        },
-        {
-          title: "Show its lag and errors",
-          dashboard: "controllers",
-          variables: { controller: "controller" },
-        },
-      ],
+      heading: "Period",
+      width: 80,
+      verdicts: { 0: { color: "text", text: "off" }, "-1": { color: "text", text: "unknown" } },
     },
-    { heading: "Busy", width: 80, unit: "percentunit", redFrom: OVERLOADED },
-    { heading: "Queued", width: 90, unit: "short", redFrom: BACKLOG + 1 },
-    { heading: "Workers", width: 80, unit: "short" },
-    { heading: "Objects", width: 80, unit: "short" },
-    { heading: "Work per resync", width: 130 },
-    { heading: "Period", width: 110, verdicts: { 0: { color: "text", text: "off" } } },
-    { heading: "Recommended", width: 130 },
+    { heading: "Wait", width: 76, redFrom: DEFAULT_MAX_WAIT_SECONDS },
+    { heading: "Busy", width: 70, unit: "percentunit", redFrom: OVERLOADED },
+    { heading: "Queued", width: 85, unit: "short", redFrom: BACKLOG + 1 },
+    { heading: "Workers", width: 74, unit: "short" },
   ],
   sortBy: { Busy: "descending", Queued: "descending" },
 };
 
-/** How long the queued objects take at the current rate of reconciles. */
-const DRAIN = `sum without (name) (${depthOf(peakOf(DEPTH))} / (${queueRate("workqueue_work_duration_seconds_count")} > 0))`;
-
-const TIME_SPENT: Readonly<Record<string, string>> = {
-  "in reconciles": `${rateOf("workqueue_work_duration_seconds_sum", CLUSTER, "name, controller")} or sum without (controller) (${activeWorkers(CLUSTER)})`,
-  "in API requests": rateOf("rest_client_request_duration_seconds_sum", CLUSTER, "verb, host"),
-  "in the rate limiter": rateOf("rest_client_rate_limiter_duration_seconds_sum", CLUSTER, "verb, host"),
-  "on the CPU": rateOf("process_cpu_seconds_total", CLUSTER),
+const resyncs: PanelSpec = {
+  type: "table",
+  title: "Resyncs",
+  description:
+    "How many objects a resync reconciles, and how long all workers together need for them. For Go controllers, both are estimates.",
+  unit: "s",
+  height: 6,
+  noValue: "No resync has been measured yet. Only Stalewatch's libraries measure resyncs",
+  queries: [
+    ...ofResyncs((prefix) => gauge(`${prefix}_objects`)).map((objects) => ({
+      name: "Objects",
+      expr: perController(objects),
+    })),
+    ...RESYNCS.map((seconds) => ({ name: "Work per resync", expr: perController(seconds) })),
+    { name: "Period", expr: perController(gauge(PERIOD)) },
+  ],
+  columns: [
+    ...NAMES,
+    { heading: "Objects", width: 90, unit: "short" },
+    { heading: "Work per resync", width: 150 },
+    { heading: "Period", width: 110, verdicts: { 0: { color: "text", text: "off" } } },
+  ],
+  sortBy: { "Work per resync": "descending" },
 };
 
-const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code=~"409|429|5..|<error>"`, "method, host");
+/** How long the queued objects take at the current rate of reconciles. A standby finishes nothing, so it has no value. */
+const DRAIN = `sum without (priority) (${PEAK_DEPTH}) / (${rateOf("workqueue_work_duration_seconds_count", CLUSTER)} > 0)`;
+
+function shareOfPeriod(seconds: string): string {
+  return perController(`${seconds}\n  / ignoring (name) (${PERIOD}{${CLUSTER}} > 0)`);
+}
+
+const TIME_SPENT: Readonly<Record<string, string>> = {
+  "in reconciles": `${rateOf("workqueue_work_duration_seconds_sum", PROCESS, "name, controller")} or sum without (controller) (${activeWorkers(PROCESS)})`,
+  "in API requests": rateOf("rest_client_request_duration_seconds_sum", PROCESS, "verb, host"),
+  "in the rate limiter": rateOf("rest_client_rate_limiter_duration_seconds_sum", PROCESS, "verb, host"),
+  "on the CPU": rateOf("process_cpu_seconds_total", PROCESS),
+};
+
+const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${PROCESS}, code=~"409|429|5..|<error>"`, "method, host");
 
 function mostFrequent(rates: string, by: string = "controller"): string {
   return `${perMinute(rates, by)} > 0`;
@@ -139,9 +168,10 @@ export const syncPeriodDashboard: DashboardSpec = {
   question: "How long does a change wait, where does the workers' time go, and what should --sync-period be?",
   variables: controllerVariables,
   filtersPods: true,
-  firstScreen: [waitForWorker, { ...workByCause, queries: workByCause.queries.map(withNamespace) }, controllers],
+  firstScreen: [controllers, waitForWorker, workByCause],
   rows: {
     "Is the queue draining?": [
+      resyncs,
       {
         type: "graph",
         title: "Share of the sync period",
@@ -152,18 +182,18 @@ export const syncPeriodDashboard: DashboardSpec = {
         redFrom: 1,
         noValue: "No resync has been measured yet. Only Stalewatch's libraries measure resyncs",
         queries: [
-          { name: "resync", expr: perController(`${RESYNC} / (${PERIOD} > 0)`) },
-          { name: "queue", expr: `${perController(`${DRAIN} / (${PERIOD} > 0)`)} > 0.1` },
+          ...RESYNCS.map((seconds) => ({ name: "resync", expr: shareOfPeriod(seconds) })),
+          { name: "queue", expr: `${shareOfPeriod(queueAsController(DRAIN))} > 0.1` },
         ],
       },
       {
         type: "graph",
         title: "Queued objects",
         width: 12,
-        description: "Peak depth of the longest queues in each interval.",
+        description: "Recent peak depth of the longest queues.",
         unit: "short",
         noValue: NO_QUEUES,
-        queries: [{ expr: perQueue(depthOf(peakOf(DEPTH))) }],
+        queries: [{ expr: perController(depthOf(PEAK_DEPTH)) }],
       },
       {
         type: "graph",
@@ -173,7 +203,10 @@ export const syncPeriodDashboard: DashboardSpec = {
           "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
         unit: "percentunit",
         noValue: NO_QUEUES,
-        queries: [{ expr: BUSY }],
+        queries: [
+          ...busy(FINISHED).map((expr) => ({ expr })),
+          ...busy(HANGING).map((expr) => ({ name: "stuck", expr })),
+        ],
       },
     ],
     "What limits the workers?": [
@@ -187,7 +220,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         noValue: NO_QUEUES,
         queries: Object.entries(TIME_SPENT).map(([name, series]) => ({
           name,
-          expr: totalOf(series, "", WITH_CONTROLLERS),
+          expr: totalOf(series, ""),
         })),
       },
       {

@@ -3,12 +3,19 @@ import * as common from "@grafana/grafana-foundation-sdk/common";
 import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { type MixinSettings, renameLabels } from "../alerting/index.ts";
-import type { Color, ColumnSpec, Link, PanelQuery, PanelSpec } from "./panels.ts";
+import {
+  type Color,
+  type ColumnSpec,
+  type Link,
+  type PanelQuery,
+  type PanelSpec,
+  PIXELS_PER_COLUMN,
+} from "./panels.ts";
 
 /** Grafana shows this column only if the series have the label. It is wider if the others leave room, so that names do not wrap. */
 function clusterColumn({ width = 24, columns = [] }: PanelSpec): ColumnSpec {
-  const room = width * 59 - 10 - columns.reduce((sum, column) => sum + column.width, 0);
-  return { heading: "Cluster", label: "cluster", width: Math.max(100, Math.min(room, 140)) };
+  const room = Math.floor(width * PIXELS_PER_COLUMN) - 10 - columns.reduce((sum, column) => sum + column.width, 0);
+  return { heading: "Cluster", label: "cluster", width: Math.max(90, Math.min(room, 140)) };
 }
 
 /** A mean is NaN if nothing was observed. */
@@ -34,23 +41,21 @@ function fieldsOf({ heading, label }: ColumnSpec, spec: PanelSpec, settings: Mix
   return sharedNames(spec).includes(heading) ? [heading] : valueFields(spec.queries, heading);
 }
 
-export interface RankedRows {
+interface RankedRows {
   readonly steps: readonly grafana.DataTransformerConfig[];
-  readonly rankField: string;
   /** Returns what a field is called after the steps. */
   readonly nameAfter: (field: string) => string;
 }
 
 /** Returns the transformations that turn the results of a table's queries into its rows. See `RowRanking`. */
-export function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
-  if (!spec.ranking) return { steps: mergedRows(spec), rankField: "", nameAfter: (field) => field };
-  const { key, rank, name, ofHighest, linkDefaults } = spec.ranking;
+function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
+  if (!spec.ranking) return { steps: mergedRows(spec), nameAfter: (field) => field };
+  const { key, rank, name, linkDefaults } = spec.ranking;
   const reducers = new Map<string, string>([[rank, "max"]]);
   for (const column of spec.columns ?? []) {
     for (const field of fieldsOf(column, spec, settings)) reducers.set(field, column.label ? "firstNotNull" : "max");
   }
   for (const label of Object.keys(linkDefaults)) reducers.set(label, "firstNotNull");
-  for (const label of ofHighest) reducers.set(label, "first");
   const fields = Object.fromEntries([
     ...Array.from(reducers, ([field, reducer]) => [field, { operation: "aggregate", aggregations: [reducer] }]),
     ...[renameLabels("cluster", settings), key].map((field) => [field, { operation: "groupby", aggregations: [] }]),
@@ -68,7 +73,7 @@ export function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows
     { id: "groupBy", options: { fields } },
     { id: "filterByValue", options: { type: "exclude", match: "any", filters } },
   ];
-  return { steps, rankField: nameAfter(rank), nameAfter };
+  return { steps, nameAfter };
 }
 
 /** The labels and values that have no column. */
@@ -133,11 +138,11 @@ function valueFields(queries: readonly PanelQuery[], name: string | undefined): 
   });
 }
 
-function formatOf({ label, unit }: ColumnSpec, panelUnit: PanelSpec["unit"]): object {
+function formatOf({ label, unit, decimals }: ColumnSpec, panelUnit: PanelSpec["unit"]): object {
   return {
     // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
     unit: label ? "string" : (unit ?? panelUnit),
-    decimals: unit === "percentunit" ? 0 : undefined,
+    decimals: unit === "percentunit" ? 0 : decimals,
   };
 }
 
@@ -165,13 +170,12 @@ function propertiesOf(
 }
 
 function mappingsOf(
-  { heading, label, verdicts, patterns = {} }: ColumnSpec,
+  { heading, label, verdicts }: ColumnSpec,
   queries: readonly PanelQuery[],
 ): readonly object[] | undefined {
   const canBeNaN = !label && queries.some(({ name, expr }) => name === heading && /histogram_quantile|\//.test(expr));
   const mappings = [
     ...(verdicts ? [{ type: "value", options: verdicts }] : []),
-    ...Object.entries(patterns).map(([pattern, text]) => ({ type: "regex", options: { pattern, result: { text } } })),
     ...(canBeNaN ? [NO_OBSERVATIONS] : []),
   ];
   return mappings.length > 0 ? mappings : undefined;

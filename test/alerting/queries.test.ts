@@ -2,7 +2,7 @@ import type { Dashboard, Panel, RowPanel } from "@grafana/grafana-foundation-sdk
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../src/library/base/index.ts";
-import { ruleFile } from "../../src/alerting/index.ts";
+import { LISTED, NAMES, ruleFile, SKIPS } from "../../src/alerting/index.ts";
 import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "../dashboards/dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
@@ -106,10 +106,10 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     ]);
     const alerts = { ...Object.fromEntries(ofAlerts), alertstate: ["pending", "firing"] };
     const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts);
+    for (const record of [NAMES, LISTED]) known.set(record, { program: "open", program_id: "open" });
+    known.set(SKIPS, { ...known.get("stale_sync_skips_total"), cached_kind: "open" });
     // A series without the label only matches while all controllers are selected, which is how that filter hides it.
-    const withoutFilter = /^Programs|^With a problem/.test(name)
-      ? expr.replaceAll(',controller=~"$controller"', "")
-      : expr;
+    const withoutFilter = name.startsWith("Programs") ? expr.replaceAll(', controller=~"$controller"', "") : expr;
     expect(unknownIn(filledIn(withoutFilter), known)).toEqual([]);
   });
 
@@ -120,8 +120,7 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
 
   it("uses the selected data source for all queries", () => {
     for (const panel of panels) {
-      const reusesTable = ["Programs", "With a problem"].includes(panel.title ?? "");
-      expect(panel.datasource?.uid).toBe(reusesTable ? "-- Dashboard --" : "${datasource}");
+      expect(panel.datasource?.uid).toBe("${datasource}");
       expect(targetsOf(panel).filter(({ datasource }) => datasource)).toEqual([]);
     }
     expect(dashboard.templating?.list?.[0]).toMatchObject({
@@ -207,8 +206,7 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
           expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\]|\$__range\] @ end)/);
         const { grouping, selectors } = parseQuery(filledIn(expr));
         expect(expr.match(/cluster=~"\$cluster"/g)).toHaveLength(selectors.length);
-        const isTotal = title === "Reconciles by result";
-        if (panel.type === "timeseries" && !isTotal) expect(legendFormat).toContain("{{cluster}}");
+        if (panel.type === "timeseries") expect(legendFormat).toContain("{{cluster}}");
         for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) expect(grouping).toContain(label);
       }
     },

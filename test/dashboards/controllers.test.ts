@@ -5,7 +5,7 @@ import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
-import { panelNamed, rowsOf } from "./table-rows.ts";
+import { NAMING_RULES, panelNamed, rowsOf } from "./table-rows.ts";
 
 interface Panel {
   readonly type: string;
@@ -31,7 +31,7 @@ function shown(title: string, series: readonly Series[], controller = ".*"): str
   const graph = panels.find((panel) => panel.title === title) as Panel;
   const { targets } = graph;
   const queries = targets.map(({ expr }) => filledIn(expr.replaceAll("$controller", controller)));
-  return labelledResults(queries, withQueues(series), 20).flatMap((results, index) =>
+  return labelledResults(queries, withQueues(series), 20, NAMING_RULES).flatMap((results, index) =>
     results.map(({ labels, value }) => {
       const { legendFormat = "" } = targets[index] ?? {};
       const legend = legendFormat.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => labels[name] ?? "");
@@ -143,6 +143,16 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
     ]);
   });
 
+  it("name a line after its workload, or without the rules after its scrape job", () => {
+    const target = { namespace: "shop", job: "kubernetes-pods", instance: "a", pod: "orders-0", name: "order" };
+    const series = ["workqueue_depth", "workqueue_adds_total"].map((metric) => steady(metric, target, 6));
+    const queries = panelNamed("controllers", "Queued objects").targets.map(({ expr }) => filledIn(expr));
+    const names = [NAMING_RULES, { groups: [] }].map(
+      (rules) => labelledResults(queries, series, 20, rules)[0]?.[0]?.labels["program"],
+    );
+    expect(names).toEqual(["orders", "kubernetes-pods"]);
+  });
+
   it("show the time in such a queue, and omit an idle one", () => {
     const series = [
       ...histogram("workqueue_queue_duration_seconds", deployments, [10, 100], [50]),
@@ -165,7 +175,12 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
 
 describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   const direct = [scraped("replicaset", 120), scraped("horizontal_pod_autoscaler", 30)];
-  const ofSidecar = [sidecar, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
+  const known = steady(
+    "stalewatch_target_program_info",
+    { ...OWN, target: "manager", program_id: "kube-system/kube-controller-manager" },
+    1,
+  );
+  const ofSidecar = [sidecar, known, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
   const lines = ["kcm: pods cache of horizontalpodautoscaler: 30", "kcm: pods cache of replicaset: 120"];
 
   it("shows the counters of Kubernetes without a sidecar", () => {
@@ -173,7 +188,13 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   });
 
   it("shows them once with a sidecar", () => {
-    expect(shown("Skipped reconciles", [...direct, ...ofSidecar])).toEqual(lines);
+    expect(
+      shown("Skipped reconciles", [
+        ...direct,
+        ...ofSidecar,
+        steady("workqueue_adds_total", { ...MANAGER, name: "replicaset" }, 1),
+      ]),
+    ).toEqual(lines);
   });
 
   it("shows them once after a failed scrape", () => {
@@ -225,7 +246,7 @@ it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", (
 describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () => {
   it.each([[[0.005, 1, 10]], [["0.005", "1.0", "10.0"]]])("show beyond the last of the buckets %j", (bounds) => {
     expect(shown("Wait for a stale cache", reads(45, bounds))).toEqual([
-      "operator: slow reads: 44.98",
+      "operator: slow reads: 45",
       "operator: mean of all reads: 9",
     ]);
   });

@@ -69,7 +69,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       finding("stuck", `export-${at}`, 300 + at, "no image", { namespace: `team-${at % 5}` }),
     );
     const series = [SIDECAR, ...many.flat(), ...finding("failed", "migrate", 60, "OOMKilled")];
-    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"], row["Spread over"]])).toEqual([
+    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"], row["Namespaces"]])).toEqual([
       ["export-199", 200, 5],
       ["migrate", undefined, undefined],
     ]);
@@ -182,7 +182,7 @@ describe.skipIf(promtoolMissing)("the dashboard Jobs", () => {
 
 it("selects the counts of Jobs with the selector of the sidecar", () => {
   const json = dashboardFiles({ selector: "own='1'", controllerSelector: "other='1'" })["stalewatch-jobs.json"] ?? "";
-  expect(json).toMatch(/"name":"sidecars","query":"own=/);
+  expect(json).toMatch(/"name": "sidecars",\s+"query": "own=/);
   expect(json).toMatch(/stalewatch_running_jobs\{[^}]*\$\{sidecars:raw/);
   expect(json).toMatch(/stalewatch_finished_jobs_total\{[^}]*\$\{sidecars:raw/);
 });

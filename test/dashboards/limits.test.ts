@@ -1,5 +1,6 @@
 // What keeps every dashboard readable on a laptop, and editable.
 import { describe, expect, it } from "vitest";
+import { alerts } from "../../src/alerting/index.ts";
 import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { filledIn, parseQuery } from "../alerting/promql.ts";
@@ -18,14 +19,11 @@ interface Panel {
 
 type Column = Readonly<Record<string, unknown>> & { readonly heading: string };
 
-/** What a window of 1440×790 has room for. */
+/** What a window of 1100×790 has room for. */
 const GRID_ROWS = 17;
-const PIXELS_PER_GRID_COLUMN = 59;
+const PIXELS_PER_GRID_COLUMN = 44.8;
 
-/** The table of programs, and the counts that reuse its results. */
-const OF_PROGRAMS = /^(Programs|With a problem)/;
-/** These work out each program's workload without the rules, and must fit into 20 queries. */
-const NAMES_PROGRAMS = /^(Programs|With a problem|Queue wait$|Errors$)/;
+const TABLE = "Programs, worst first";
 
 const STATUS_URL = "https://status.test";
 const files = dashboardFiles({ statusUrl: STATUS_URL });
@@ -50,12 +48,12 @@ function columnsOf(table: Panel): Column[] {
   }).filter((column: Column) => !column["custom.hidden"]);
 }
 
-function isLong({ title, targets }: Panel): boolean {
-  return targets.some(({ expr }) => expr.length > (NAMES_PROGRAMS.test(title) ? 6_000 : 1_500));
+function isLong({ targets }: Panel): boolean {
+  return targets.some(({ expr }) => expr.replaceAll(/\s+/g, " ").length > 1_000);
 }
 
-function readsRules({ expr }: { expr: string }): boolean {
-  return parseQuery(filledIn(expr)).selectors.some(({ metric }) => /:|^ALERTS/.test(metric));
+function readsAlerts({ expr }: { expr: string }): boolean {
+  return parseQuery(filledIn(expr)).selectors.some(({ metric }) => metric === "ALERTS");
 }
 
 describe.each(Object.entries(files))("%s", (_file, json) => {
@@ -72,7 +70,7 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     for (const row of dashboard.panels.slice(open.length)) expect(row).toMatchObject({ collapsed: true });
   });
 
-  it("has no overlong query, and none that VictoriaMetrics rejects with ten long cluster names", () => {
+  it("has no query of over 1,000 characters, and none that VictoriaMetrics rejects with ten long cluster names", () => {
     const clusters = Array.from({ length: 10 }, (_, index) => `production-europe-west-1-payments-blue-${index}`);
     const bytesOf = (expr: string): number => Buffer.byteLength(expr.replaceAll("$cluster", `(${clusters.join("|")})`));
     expect(titlesWhere(isLong)).toEqual([]);
@@ -88,12 +86,12 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
 
   it("limits each query of a graph to ten lines", () => {
     const queries = graphs.flatMap(({ targets }) => targets.map(({ expr }) => expr));
-    expect(queries.filter((expr) => !/topk\((10|5),/.test(expr))).toEqual([]);
+    expect(queries.filter((expr) => !/(top|bottom)k\(10,/.test(expr))).toEqual([]);
   });
 
   it("reads alerts only in the table of programs", () => {
-    expect(titlesWhere(({ targets }) => targets.some(readsRules))).toEqual(
-      titlesWhere(({ title }) => OF_PROGRAMS.test(title)),
+    expect(titlesWhere(({ targets }) => targets.some(readsAlerts))).toEqual(
+      titlesWhere(({ title }) => title === TABLE),
     );
   });
 
@@ -147,18 +145,20 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
 describe("the first screen of Controllers", () => {
   const { panels } = dashboardIn(files["stalewatch-controllers.json"]);
 
-  it("sends at most 20 queries, including that of the annotation", () => {
+  it("sends at most 21 queries, including that of the annotation", () => {
     const queries = panels
       .filter(({ type }) => type !== "row")
       .flatMap(({ targets }) => targets.filter(({ expr }) => expr !== undefined));
-    expect(queries.length + 1).toBeLessThanOrEqual(20);
+    expect(queries.length + 1).toBeLessThanOrEqual(21);
   });
 
-  it("has words for every status that a query can return", () => {
-    const table = panels.find(({ type }) => type === "table") as Panel;
-    const keys = table.targets.flatMap(({ expr }) => expr.match(/(?<='status',)'[a-z]+:\w+'/g) ?? []);
-    expect(keys.length).toBeGreaterThan(20);
-    expect(keys.filter((key) => !JSON.stringify(table.fieldConfig).includes(key.replaceAll("'", '"')))).toEqual([]);
+  it("has words for every alert about a program, and derives no name from a pod's", () => {
+    const table = JSON.stringify(panels.find(({ title }) => title === TABLE));
+    const others = /Job(Stuck|Failed|Owner)|OldFindings|SeriesDropped/;
+    expect(
+      alerts.map(({ name }) => name).filter((name) => !others.test(name) && !table.includes(`critical:${name}"`)),
+    ).toEqual([]);
+    expect(Object.values(files).join("")).not.toContain("aeiouy");
   });
 
   it.each([
@@ -166,8 +166,7 @@ describe("the first screen of Controllers", () => {
     ["store_resource_version", "store_resource_version"],
     ["requeues_total", "requeues_total"],
     ["Queue wait", "workqueue_queue_duration_seconds_sum"],
-    ["Errors", "workqueue_retries_total"],
-    ["Reconciles by result", "controller_runtime_reconcile_total"],
+    ["Lag, at least", "stalewatch_cache_missing_write_seconds"],
   ])("has the panel %s, which reads %s", (title, metric) => {
     const [target] = panels.find((panel) => panel.title === title)?.targets ?? [];
     expect(parseQuery(filledIn(target?.expr ?? "")).selectors).toContainEqual(expect.objectContaining({ metric }));

@@ -1,10 +1,10 @@
 // The dashboards give one answer, however Prometheus scrapes the programs.
 import { describe, expect, it } from "vitest";
 import { LEADER, PROGRAM_INFO, WORKERS } from "../../src/alerting/definitions.ts";
-import { type Labels, queryResults, type Series, valuesOf } from "../alerting/evaluate.ts";
+import { type Labels, labelledResults, queryResults, type Series, valuesOf } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
-import { NOW, panelNamed, rowsOf } from "./table-rows.ts";
+import { NAMING_RULES, NOW, panelNamed, rowsOf } from "./table-rows.ts";
 
 const LOAD = panelNamed("sync-period", "Controllers");
 const PROD = { namespace: "prod", job: "pods", instance: "a" };
@@ -43,7 +43,7 @@ function copies(series: readonly Series[], labels: Labels): Series[] {
 
 function valuesIn(title: string, series: readonly Series[]): number[] {
   const queries = panelNamed("controllers", title).targets.map(({ expr }) => filledIn(expr));
-  return queryResults(queries, series, NOW).flat();
+  return labelledResults(queries, series, NOW, NAMING_RULES).flatMap((samples) => samples.map(({ value }) => value));
 }
 
 /** Adds a twin in another namespace, another program in the same scrape job, and two more scrapes of all. */
@@ -61,7 +61,7 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     const series = crowded(replica({ workqueue_depth: 15, stalewatch_own_cache_state: 1 }));
     expect(rowsOf(panelNamed("controllers", "All stale caches"), series)).toHaveLength(1);
     expect(valuesIn("Skipped reconciles", series)).toEqual([6, 6, 6]);
-    expect(rowsOf(LOAD, series)[0]).toMatchObject({ Program: "orders prod", Busy: 0.5, Queued: 15 });
+    expect(rowsOf(LOAD, series)[0]).toMatchObject({ Program: "orders", Namespace: "prod", Busy: 0.5, Queued: 15 });
   });
 
   it.each<[string, Series[]]>([
@@ -75,7 +75,7 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     ],
   ])("show a controller that shares %s", (_, others) => {
     const unnamed = replica().filter(({ metric }) => metric !== PROGRAM_INFO);
-    expect(rowsOf(LOAD, [...unnamed, ...others])).toMatchObject([{ Program: "pods prod", Busy: 0.5 }]);
+    expect(rowsOf(LOAD, [...unnamed, ...others])[0]).toMatchObject({ Program: "pods", Busy: 0.5 });
     expect(valuesIn("Skipped reconciles", [...unnamed, ...others])).toEqual([6]);
   });
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { type Labels, queryResults, type Series } from "../alerting/evaluate.ts";
+import { type Labels, labelledResults, type Series } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
-import { NOW, panelNamed, rowsOf } from "./table-rows.ts";
+import { NAMING_RULES, NOW, panelNamed, rowsOf } from "./table-rows.ts";
 
 const table = panelNamed("sync-period", "Controllers");
 
@@ -51,7 +51,9 @@ function resyncs(
 
 function graph(title: string, series: readonly Series[]): number[][] {
   const queries = panelNamed("sync-period", title).targets.map(({ expr }) => filledIn(expr));
-  return queryResults(queries, series, NOW).map((values) => values.toSorted((a, b) => a - b));
+  return labelledResults(queries, series, NOW, NAMING_RULES).map((samples) =>
+    samples.map(({ value }) => value).toSorted((a, b) => a - b),
+  );
 }
 
 describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
@@ -65,7 +67,11 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...queue("hasty", 70, { workqueue_work_duration_seconds_sum: 240 }),
       ...resyncs("hasty", 30, 180, prefix),
     ];
-    const both = { Controller: "orders", "Work per resync": 25, Objects: 400, Workers: 4 };
+    const both = { Controller: "orders", Workers: 4 };
+    expect(rowsOf(panelNamed("sync-period", "Resyncs"), series)[0]).toMatchObject({
+      "Work per resync": 25,
+      Objects: 400,
+    });
     expect(rowsOf(table, series)).toEqual([
       { ...both, Program: "hasty", Busy: 1, Period: 30, Recommended: 180, Queued: 70 },
       { ...both, Program: "calm", Busy: 0.01, Period: 600, Recommended: 600, Queued: 0 },
@@ -78,7 +84,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const series = [...queue("stuck", 0, { ...idle, ...stuck }), ...resyncs("stuck", 600), ...queue("idle", 0, idle)];
     expect(rowsOf(table, series)).toMatchObject([
       { Program: "stuck", Busy: 0.25 },
-      { Program: "idle", Busy: 0 },
+      { Program: "idle", Busy: 0, Period: "unknown", Recommended: "run tune" },
     ]);
   });
 
@@ -88,20 +94,15 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const work = { stalewatch_work_reconciles_total: 60, stalewatch_work_wait_seconds_total: 120 };
     const series = [
       ...queue("plain", 0, waits),
-      ...steady(
-        { job: "plain", controller: "orders", result: "requeue_after" },
-        { controller_runtime_reconcile_total: 540 },
-      ),
       ...queue("program", 0, waits),
       ...steady({ controller: "orders", cause: "change" }, { ...work, stalewatch_work_seconds_total: 60 }),
       ...steady({ ...poll, cause: "requeue" }, { ...work, stalewatch_work_seconds_total: 240 }),
       ...resyncs("program", 600),
     ];
     expect(rowsOf(panelNamed("sync-period", "Work by cause"), series)).toMatchObject([
-      { Program: "plain", Cause: "all causes", Busy: 5 },
+      { Program: "plain", Cause: "all causes", Busy: 5, Reconciles: 600, "Late by": 7 },
       { Program: "program", Cause: "requeue Poll", Busy: 1, Reconciles: 60, "Late by": 2 },
       { Program: "program", Cause: "change", Busy: 0.25, "Late by": 2 },
-      { Program: "plain", Cause: "asked to requeue", Reconciles: 540 },
     ]);
     expect(graph("Wait for a worker", series)).toEqual([[2], [7]]);
   });
@@ -114,6 +115,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const whole = { stalewatch_work_reconciles_total: 120, stalewatch_work_seconds_total: 120 };
     const series = [
       ...queue("program", 0),
+      ...steady({ controller: "orders" }, { controller_runtime_max_concurrent_reconciles: 1 }),
       ...steady({ controller: "orders", cause: "change" }, whole),
       ...steady({ controller: "orders", origin, resource: "orders" }, part),
       ...steady({ controller: "orders", origin, resource: "pods" }, part),
@@ -129,13 +131,13 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
 
   it("draws each controller against its own period", () => {
     const series = [...queue("hasty", 100), ...resyncs("hasty", 20), ...queue("calm", 0), ...resyncs("calm", 500)];
-    expect(graph("Share of the sync period", series)).toEqual([[0.05, 1.25], [0.5]]);
+    expect(graph("Share of the sync period", series)).toEqual([[0.05, 1.25], [], [0.5]]);
   });
 
   it("keeps the line of a queue that has drained", () => {
     const labels = { job: "a", name: "orders" };
     const series = [
-      { metric: "workqueue_depth", labels, value: 0, healthy: 90, from: NOW - 2 },
+      { metric: "workqueue_depth", labels, value: 0, healthy: 90, from: NOW - 8 },
       ...steady(labels, { workqueue_adds_total: 1 }),
     ];
     expect(graph("Queued objects", series)).toEqual([[0]]);
@@ -154,7 +156,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     ];
     const expected = {
       "Queued objects": [[270]],
-      "Busy workers": [[5]],
+      "Busy workers": [[], [5], [], []],
       "Worker time": [[5], [4.8], [4.5], [0.1]],
       "Failed requests": [[180]],
       "Errors and retries": [[60], []],

@@ -1,4 +1,4 @@
-import { type RuleFile } from "../../src/alerting/index.ts";
+import { type RuleFile, ruleFile } from "../../src/alerting/index.ts";
 import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { labelledResults, type Series } from "../alerting/evaluate.ts";
@@ -13,14 +13,14 @@ interface Transformation {
     readonly reduce?: { include: string[] };
     readonly sort?: readonly { field: string; desc?: boolean }[];
     readonly fields?: Readonly<Record<string, { aggregations: readonly string[] }>>;
-    readonly filters?: readonly { fieldName: string; config: { options: { value?: number } } }[];
+    readonly filters?: readonly { fieldName: string }[];
     readonly renameByName?: Record<string, string>;
   };
 }
 
 interface Mapping {
   readonly type: string;
-  readonly options: Record<Cell, Words | undefined> & { pattern?: string; result?: Words };
+  readonly options: Record<Cell, Words | undefined>;
 }
 
 interface Words {
@@ -42,6 +42,11 @@ interface Table {
 /** The minute at which the queries run. */
 export const NOW = 20;
 
+/** The recording rules from which the dashboards take the names of programs. */
+export const NAMING_RULES: RuleFile = {
+  groups: ruleFile().groups.filter(({ name }) => name === "stalewatch.programs"),
+};
+
 export function panelNamed(dashboard: string, title: string): Table {
   const json = JSON.parse(dashboardFiles()[`stalewatch-${dashboard}.json`] ?? "") as { panels: Table[] };
   const panel = panelsOf(json).find((one) => one.title === title);
@@ -56,7 +61,7 @@ export interface TableView {
   readonly pod?: string;
   /** Adds the color to the words of this column. */
   readonly colored?: string;
-  /** Defaults to none. */
+  /** Defaults to `NAMING_RULES`. */
   readonly rules?: RuleFile;
   /** Defaults to `NOW`. */
   readonly minute?: number;
@@ -64,7 +69,7 @@ export interface TableView {
 
 /** Returns the rows of a table in their order, with the cells that are not empty by their heading. */
 export function rowsOf(table: Table, series: readonly Series[], view: TableView = {}): Row[] {
-  const { namespace = ".*", controller = ".*", pod = ".*", rules, minute = NOW } = view;
+  const { namespace = ".*", controller = ".*", pod = ".*", rules = NAMING_RULES, minute = NOW } = view;
   const queries = table.targets.map(({ expr }) => {
     return filledIn(
       expr.replaceAll("$namespace", namespace).replaceAll("$controller", controller).replaceAll("$pod", pod),
@@ -115,14 +120,7 @@ function transform(rows: Row[], { options }: Transformation): Row[] {
     return rows.toSorted((a, b) => compare(order, a, b));
   }
   if (fields) return grouped(rows, fields);
-  if (filters) {
-    return rows.filter((row) =>
-      filters.every(({ fieldName, config }) => {
-        const { value } = config.options;
-        return value === undefined ? fieldName in row : Number(row[fieldName]) >= value;
-      }),
-    );
-  }
+  if (filters) return rows.filter((row) => filters.every(({ fieldName }) => fieldName in row));
   if (!renameByName) return rows;
   return rows.map((row) => {
     const filled = Object.entries(renameByName).filter(([field]) => String(row[field] ?? "").trim() !== "");
@@ -136,7 +134,7 @@ function grouped(rows: Row[], fields: NonNullable<Transformation["options"]["fie
     const cells: Row = {};
     for (const [field, { aggregations }] of Object.entries(fields)) {
       const [reducer] = aggregations;
-      const values = (reducer === "first" ? group.slice(0, 1) : group).flatMap((row) => row[field] ?? []);
+      const values = group.flatMap((row) => row[field] ?? []);
       const cell = reducer === "max" ? values.toSorted((a, b) => Number(b) - Number(a))[0] : values[0];
       if (cell !== undefined) cells[reducer ? `${field} (${reducer})` : field] = cell;
     }
@@ -156,11 +154,6 @@ function compare(sortBy: NonNullable<Table["options"]["sortBy"]>, a: Row, b: Row
 function wordsFor({ fieldConfig }: Table, heading: string, cell: Cell): Words {
   const properties = fieldConfig.overrides.find(({ matcher }) => matcher.options === heading)?.properties;
   const mappings = (properties?.find(({ id }) => id === "mappings")?.value ?? []) as readonly Mapping[];
-  for (const { type, options } of mappings) {
-    const pattern = new RegExp(`^${options.pattern}$`);
-    if (type === "regex" && pattern.test(String(cell)))
-      return { text: String(cell).replace(pattern, options.result?.text ?? "") };
-    if (type === "value" && options[cell]) return options[cell];
-  }
+  for (const { type, options } of mappings) if (type === "value" && options[cell]) return options[cell];
   return {};
 }

@@ -63,8 +63,6 @@ export interface Override {
 export interface Target {
   readonly refId: string;
   readonly expr: string;
-  /** Replaces `expr` in a panel that reuses the results of the panel with this id. */
-  readonly panelId?: number;
   readonly instant?: boolean;
   readonly range?: boolean;
   readonly format?: string;

@@ -1,8 +1,8 @@
 // Grafana's grid: 24 columns, and no panel has a gap above it, whatever its `y` says.
 import type { Panel } from "./dashboard.ts";
 
-/** The window of a laptop, in pixels. */
-export const SCREEN: { readonly width: number; readonly height: number } = { width: 1_440, height: 790 };
+/** What Grafana's menu leaves of a laptop's window, in pixels. */
+export const SCREEN: { readonly width: number; readonly height: number } = { width: 1_100, height: 790 };
 /** Grafana's navigation, and one line of variables. */
 export const HEADER_HEIGHT = 144;
 export const MARGIN = 16;

@@ -28,10 +28,7 @@ const PANEL: Known = words("type id title description gridPos transparent repeat
 /** The page refuses a transformation or a matcher that Grafana's library does not have. */
 const QUERIES: Known = [
   ...words("datasource interval maxDataPoints transformations fieldConfig.overrides"),
-  ...below(
-    "targets",
-    "refId expr datasource instant range legendFormat interval editorMode exemplar hide=false panelId",
-  ),
+  ...below("targets", "refId expr datasource instant range legendFormat interval editorMode exemplar hide=false"),
   ...below("targets", "format=table format=time_series"),
 ];
 

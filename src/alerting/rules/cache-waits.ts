@@ -14,7 +14,7 @@ import { orNative } from "./histograms.ts";
 import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, withProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
-const SKIPS = "controller:stale_sync_skips:total";
+export const SKIPS = "controller:stale_sync_skips:total";
 /** Recorded by the sidecar's rules. */
 export const FRESH_CACHES = "cache:stalewatch_internal_fresh:max5m";
 const READ_WAITS = "controller_runtime_client_consistency_wait_duration_seconds";

@@ -9,6 +9,7 @@ import { promql } from "../promql.ts";
 import type { RuleGroup } from "./definition.ts";
 
 export const NAMES = "instance:stalewatch_internal_program:info";
+export const LISTED = "instance:stalewatch_internal_listed:info";
 
 /** The labels of an alert about a program. Alertmanager groups by `program_id`, which the sidecar exports too. */
 export const ABOUT_PROGRAM: string = `${JOB}, program, program_id`;
@@ -75,6 +76,20 @@ label_replace(label_join(label_replace(label_replace(label_replace(label_replace
   "program", "$1$2$3", "pod", "${WORKLOAD_IN_POD}"),
   "program_id", "/", "namespace", "program"),
   "program", "$1", "exported", "(.+)")`,
+    [LISTED]: `# The processes that the dashboards show. That leaves out the sidecar, the kubelet, which only has queues for its
+# certificates and logs, and the API server, unless it also runs the Kubernetes controllers, as in k3s.
+${NAMES}
+and on (${INSTANCE}) (
+  last_over_time(workqueue_adds_total{name!~"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+"}[5m])
+  or ${LEADER}
+  or ${PROGRAM_INFO}
+  or ${OWN_STATE}
+)
+unless on (cluster, job, instance) (
+  last_over_time(stalewatch_check_threshold_seconds{check="job-failed"}[5m])
+  or last_over_time(workqueue_adds_total{name="autoregister"}[5m])
+    unless ignoring (name) last_over_time(workqueue_adds_total{name="deployment"}[5m])
+)`,
   },
   alerts: [],
 };

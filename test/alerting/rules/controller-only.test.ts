@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
-import { type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
+import { LISTED, type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
 import { noopLog } from "../../../src/library/base/index.ts";
 import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
@@ -59,9 +59,8 @@ describe("the rules for a controller without a sidecar", () => {
     );
   });
 
-  it("record exactly the series that they read, apart from the groups that no alert uses", () => {
-    const used = file.groups.filter(({ name }) => !name.includes("unused")).flatMap((group) => group.rules);
-    const queries = used.flatMap(({ expr, annotations = {} }) => {
+  it("record exactly the series that they read, and the one for the dashboards", () => {
+    const queries = rules.flatMap(({ expr, annotations = {} }) => {
       const lookups =
         Object.values(annotations)
           .join("")
@@ -69,8 +68,8 @@ describe("the rules for a controller without a sidecar", () => {
       return [expr, ...lookups.map((query) => query.replaceAll("%q", '""'))];
     });
     const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
-    const recorded = used.flatMap(({ record }) => record ?? []);
-    expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
+    const recorded = rules.flatMap(({ record }) => record ?? []);
+    expect(new Set(recorded)).toEqual(new Set([LISTED, ...read.filter((metric) => metric.includes(":"))]));
   });
 
   it.skipIf(promtoolMissing)(

@@ -5,13 +5,12 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { connectPrometheus } from "../../../src/cli/clients/prometheus.ts";
 import { ruleFile } from "../../../src/alerting/index.ts";
-import { adviceFor } from "../../../src/alerting/stale-reasons.ts";
 import { prometheusTargets } from "../../../src/lag/targets/index.ts";
 import { measureWithPrometheus } from "../../../src/tune/index.ts";
 import { systemClock } from "../../../src/library/base/index.ts";
 import { PORTABLE, shippedQueries } from "../../alerting/shipped-queries.ts";
 import { filledIn } from "../../alerting/promql.ts";
-import { panelNamed, rowsFrom } from "../../dashboards/table-rows.ts";
+import { NAMING_RULES, panelNamed, rowsFrom } from "../../dashboards/table-rows.ts";
 import {
   Alertmanager,
   describeReal,
@@ -59,6 +58,16 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     );
   }
 
+  /** Evaluates the rules that name programs, and stores their results. */
+  async function nameProgramsAt(atSeconds: number): Promise<void> {
+    for (const { record = "", expr } of NAMING_RULES.groups.flatMap(({ rules }) => rules)) {
+      const samples = await server.query(expr, atSeconds);
+      await server.write(
+        samples.map(({ metric }) => ({ labels: { ...metric, __name__: record }, atSeconds, value: 1 })),
+      );
+    }
+  }
+
   beforeAll(async () => {
     server = await VictoriaMetrics.start();
     await store("a", ["up", "scrape_duration_seconds", ...METRICS], [95, 65, 35]);
@@ -73,7 +82,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();
   });
 
-  it("gives the whole line of a process the name that it exports later, and counts two scrapes once", async () => {
+  it("gives the line of a process the name that it exports, and counts two scrapes once", async () => {
     const start = Math.floor(Date.now() / 60_000) * 60 - 7_200;
     const minutes = Array.from({ length: 21 }, (_, minute) => minute);
     const samples = ["0", "1"].flatMap((replica) => {
@@ -88,8 +97,9 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       });
     });
     await server.write(samples);
+    await nameProgramsAt(start + 1_200);
     const graph = filledIn(panelNamed("controllers", "Requeues by interval").targets[0]?.expr ?? "");
-    const lines = await server.query(`round(max_over_time((${graph})[10m:1m]))`, start + 1_200);
+    const lines = await server.query(`round(${graph})`, start + 1_200);
     expect(lines.map(({ metric, value }) => `${metric["program"]} ${value[1]}`).toSorted()).toEqual(["orders 6"]);
   });
 
@@ -102,11 +112,15 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       { ...flux, name: "backup", namespace: "data", job: "backup-metrics", fault: "failing" },
       { name: "orders", namespace: "shop", kind: "library", controllers: ["order"], fault: "forbidden" },
     ];
-    const ofSidecar = { job: "stalewatch", instance: "s", target: "helm-controller", resource: "charts" };
-    const others = [
-      { __name__: "stalewatch_cache_state", ...ofSidecar, state: "fresh" },
-      { __name__: "ALERTS", alertname: "StalewatchApiServerStale", alertstate: "firing", severity: "critical" },
-    ].map((labels) => ({ labels, at: () => 1 }));
+    const alerts = [
+      { alertname: "StalewatchApiServerStale" },
+      { alertname: "StalewatchControllerDown", program_id: "flux-system/source-controller" },
+      { alertname: "StalewatchWatchStalled", program_id: "shop/orders" },
+      { alertname: "StalewatchReconcileErrors", program_id: "data/backup", controller: "sync", severity: "warning" },
+    ];
+    const others = alerts.map((labels) => {
+      return { labels: { __name__: "ALERTS", alertstate: "firing", severity: "critical", ...labels }, at: () => 1 };
+    });
     const offsets = Array.from({ length: 61 }, (_, minute) => 60 * (minute - 60));
     const series = [...programs.flatMap((program) => seriesOfProgram(program, end)), ...others];
     await server.write(
@@ -117,6 +131,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
         }),
       ),
     );
+    await nameProgramsAt(end);
     const table = panelNamed("controllers", "Programs, worst first");
     const results = await Promise.all(
       table.targets.map(async ({ expr }) => {
@@ -124,20 +139,16 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
         return samples.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
       }),
     );
-    const why = "Cause and next step";
     expect(rowsFrom(table, results)).toMatchObject([
-      { Program: "API server", Status: "Serves old data" },
-      { Program: "source-controller", Status: "Down", Up: "no" },
-      { Program: "orders", Status: "Cache stalled", [why]: `orders cache: ${adviceFor("forbidden")}`, Lag: 1_800 },
-      { Program: "backup-metrics", Status: "Failing", [why]: expect.stringMatching(/^sync: /) },
-      { Program: "helm-controller", Namespace: "flux-system", Status: "OK", Cache: "ok", pods: "helm-controller-.*" },
+      { Program: "API server", Status: "Stale cache" },
+      { Program: "source-controller", Namespace: "flux-system", Status: "Down" },
+      { Program: "orders", Status: "Cache stalled", Cause: "orders cache: forbidden", Lag: 1_800 },
+      { Program: "backup", Status: "Failing", Cause: "Controller sync" },
+      { Program: "helm-controller", Namespace: "flux-system", Queued: 0, pods: "helm-controller-.*" },
     ]);
-    const lines = await server.query(
-      filledIn(panelNamed("controllers", "Errors").targets[0]?.expr.replaceAll("$__range", "1h") ?? ""),
-      end,
-    );
+    const lines = await server.query(filledIn(panelNamed("controllers", "Queue wait").targets[0]?.expr ?? ""), end);
     expect(lines.map(({ metric }) => metric["program"] ?? "").toSorted()).toEqual([
-      "backup-metrics",
+      "backup",
       "helm-controller",
       "orders",
     ]);

@@ -157,17 +157,17 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     expect(Math.abs((shown[0] ?? 0) * seconds - count), both).toBeLessThanOrEqual(count / 4);
   });
 
-  test.each([
-    ["requeues_total", /^/, "Requeues by interval"],
-    ["Reconciles by result", /^requeue_after$/, "Results by controller"],
-  ])("the panel %s shows the sum of the programs", (title, line, details) => {
-    const { quiet } = observed.screens;
-    const sumOf = (panel: string, of: RegExp): number =>
-      numbersOf(quiet, "Controllers", panel)
-        .filter(([name]) => of.test(name))
-        .reduce((sum, [, value]) => sum + Number(value), 0);
-    expect(sumOf(title, line)).toBeCloseTo(sumOf(details, /interval|requeue_after$/), 0);
-  });
+  test.each([["requeues_total", /^/, "Requeues by interval"]])(
+    "the panel %s shows the sum of the programs",
+    (title, line, details) => {
+      const { quiet } = observed.screens;
+      const sumOf = (panel: string, of: RegExp): number =>
+        numbersOf(quiet, "Controllers", panel)
+          .filter(([name]) => of.test(name))
+          .reduce((sum, [, value]) => sum + Number(value), 0);
+      expect(sumOf(title, line)).toBeCloseTo(sumOf(details, /interval|requeue_after$/), 0);
+    },
+  );
 
   describe.each(Object.entries(CAUSED_VALUES))("the dashboard %s", (dashboard, panels) => {
     const values = Object.entries(panels).flatMap(([panel, caused]) => caused.map((value) => ({ panel, ...value })));

@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { afterAll, beforeAll, test } from "vitest";
 import { computePanel, loadGrafana } from "../faults/alerts/grafana.ts";
+import { panelsOf } from "../../dashboards/dashboard-panels.ts";
 import { responsesOf, dashboards, emptySyncPeriodPanels, lineOf } from "../faults/alerts/panels.ts";
 import {
   clusterTools,
@@ -113,7 +114,8 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
     expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/m);
     expect(rows).toEqual([
-      expect.stringMatching(/Objects: 100 \| Work per resync: 1[01]\S* s \| Period: 10 hours \| Recommended: 10 hours/),
+      expect.stringMatching(/Recommended: 10 hours \| Period: 10 hours/),
+      expect.stringMatching(/Objects: 100 \| Work per resync: 1[01]\S* s \| Period: 10 hours/),
     ]);
 
     await forEach(names.slice(0, 40), (name) => cluster.raw.delete(`${collection}/${name}`), { atOnce: 5 });
@@ -141,10 +143,12 @@ function adviceFor(
 
 /** Returns the rows of the Controllers table of the Sync period dashboard. */
 async function syncPeriodRows(prometheus: Prometheus): Promise<readonly string[]> {
-  const table = dashboards
-    .find(({ title }) => title.endsWith("Sync period"))
-    ?.panels.find(({ title }) => title === "Controllers");
-  return table ? (await computePanel(table, responsesOf(prometheus))).map(lineOf) : [];
+  const tables = dashboards
+    .filter(({ title }) => title.endsWith("Sync period"))
+    .flatMap(panelsOf)
+    .filter(({ title }) => title === "Controllers" || title === "Resyncs");
+  const rows = await Promise.all(tables.map((table) => computePanel(table, responsesOf(prometheus))));
+  return rows.flat().map(lineOf);
 }
 
 /** NaN unless the program has exported its queue for most of this time. */

@@ -11,6 +11,7 @@ import { describeReal, requireTool } from "../../real/harness/index.ts";
 import { startHistory } from "./dashboards/modelled-history.ts";
 import type { Fault, ModelledProgram } from "./dashboards/modelled-programs.ts";
 
+const SYNC_PERIOD = JSON.parse(dashboardFiles()["stalewatch-sync-period.json"] ?? "") as Dashboard;
 const DASHBOARD = JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as Dashboard;
 
 const PLAIN: ModelledProgram = {
@@ -68,42 +69,45 @@ const FLEET = Array.from({ length: 200 }, (_, index): ModelledProgram => {
 interface Setup {
   readonly name: string;
   readonly programs: readonly ModelledProgram[];
-  readonly problems: number;
   readonly firstRow: RegExp;
   readonly hasRules?: false;
 }
 
 const SETUPS: readonly Setup[] = [
-  { name: "plain-healthy", programs: [PLAIN], problems: 0, firstRow: /^postgres-operator-metrics databases OK leader/ },
+  { name: "plain-healthy", programs: [PLAIN], firstRow: /^postgres-operator databases 0 / },
   {
     name: "plain-failing",
     programs: [{ ...PLAIN, fault: "failing" }],
-    problems: 1,
-    firstRow: /^postgres\S+ databases Failing cluster: /,
+    firstRow: /^postgres-operator databases Failing Controller cluster /,
   },
-  { name: "flux", programs: FLUX, problems: 0, firstRow: /^helm-controller flux-system OK/ },
+  {
+    name: "library-healthy",
+    programs: [LIBRARY, PLAIN, ...FLUX.slice(0, 3)],
+    firstRow: /^postgres-operator databases 0 /,
+  },
+  { name: "flux", programs: FLUX, firstRow: /^helm-controller flux-system 0 / },
   {
     name: "flux-one-dead",
     programs: FLUX.map((program, index) => (index === 0 ? { ...program, fault: "down" } : program)),
-    problems: 1,
     firstRow: /^source-controller flux-system Down/,
   },
-  { name: "client-go", programs: [MANAGER], problems: 0, firstRow: /^kube-controller-manager kube-system OK/ },
-  { name: "fleet", programs: FLEET, problems: 8, firstRow: /^prod-0 database\S+ database-system Down/ },
+  { name: "client-go", programs: [MANAGER], firstRow: /^kube-controller-manager kube-system 0 / },
+  { name: "fleet", programs: FLEET, firstRow: /^prod-0 database\S+ database-system Down/ },
   {
     name: "one-cluster-with-faults",
     programs: FAULTS.map((fault, index) => ({ ...LIBRARY, name: `${KINDS[index]}-operator`, fault })),
-    problems: 8,
-    firstRow: /^bucket-operator shop No leader/,
+    firstRow: /^bucket-operator shop Down/,
   },
   {
     name: "no-rules",
     programs: [PLAIN, { ...LIBRARY, fault: "stalled" }],
     hasRules: false,
-    problems: 1,
-    firstRow: /^orders shop Cache stalled orders cache: /,
+    firstRow: /^Stalewatch No rules Load /,
   },
 ];
+
+/** Grafana leaves out a column for which no query has returned anything. */
+const HEADINGS = /^(?:(?:Cluster|Program|Namespace|Status|Cause|Queued|Wait|Errors|Restarts|Lag|Skips) )+/;
 
 function textOf(readings: readonly Reading[], title: string): string {
   const text = readings.find((reading) => reading.title === title)?.text ?? "";
@@ -123,22 +127,23 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     name: string,
     programs: readonly ModelledProgram[],
     hasRules = true,
+    dashboard: Dashboard = DASHBOARD,
   ): Promise<readonly Reading[]> {
     const rules = hasRules ? ruleFile({ controllerOnly: true }) : { groups: [] };
     await using prometheus = await startHistory(programs, rules, to);
-    const { png, readings } = await easel.draw(DASHBOARD, { prometheus: prometheus.url, to, minutes: 60 });
+    const { png, readings } = await easel.draw(dashboard, { prometheus: prometheus.url, to, minutes: 60 });
     const folder = process.env["DRAWINGS"];
     if (folder !== undefined) writeFileSync(join(folder, `${name}.png`), png);
     return readings;
   }
 
-  test.each(SETUPS)("$name", { timeout: 300_000 }, async ({ name, programs, hasRules, problems, firstRow }) => {
+  test.each(SETUPS)("$name", { timeout: 300_000 }, async ({ name, programs, hasRules, firstRow }) => {
     const readings = await draw(name, programs, hasRules);
-    expect.soft(flawsOf(readings)).toEqual([]);
-    expect.soft(emptyShareOf(readings)).toBeLessThanOrEqual(0.2);
-    expect.soft(textOf(readings, "Programs")).toBe(String(programs.length));
-    expect.soft(textOf(readings, "With a problem")).toBe(String(problems));
-    expect.soft(textOf(readings, "Programs, worst first").replace(/^.*? Skips /, "")).toMatch(firstRow);
+    // With a cluster's name, a legend is too long for a narrow graph. The legends must still differ in what is visible.
+    expect.soft(flawsOf(readings).filter((flaw) => name !== "fleet" || !flaw.includes("cuts the legend"))).toEqual([]);
+    // Without a library or the sidecar, the graph of lag and the three metrics next to it have no data.
+    expect.soft(emptyShareOf(readings)).toBeLessThanOrEqual(1 / 3);
+    expect.soft(textOf(readings, "Programs, worst first").replace(HEADINGS, "")).toMatch(firstRow);
   });
 
   test("links each row to its program, also in a shared scrape job", { timeout: 300_000 }, async () => {
@@ -147,9 +152,16 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     expect(links).toContainEqual(expect.stringContaining(filters));
   });
 
+  test("has no empty column on Sync period for operators without a library", { timeout: 300_000 }, async () => {
+    const readings = await draw("plain-sync-period", [PLAIN, MANAGER], true, SYNC_PERIOD);
+    expect.soft(flawsOf(readings).filter((flaw) => !flaw.includes("cuts the legend"))).toEqual([]);
+    expect(textOf(readings, "Controllers")).toMatch(
+      /^Program Namespace Controller Recommended Period .* run tune unknown /,
+    );
+  });
+
   test("claims nothing if nothing is scraped", { timeout: 300_000 }, async () => {
     const readings = await draw("nothing-scraped", []);
     expect(readings.filter(({ isEmpty }) => !isEmpty)).toEqual([]);
-    expect(textOf(readings, "With a problem")).toBe("unknown");
   });
 });

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Json } from "../../../src/library/base/index.ts";
-import type { FiringMinutes } from "../../alerting/evaluate.ts";
+import { firedAlerts, type FiringMinutes } from "../../alerting/evaluate.ts";
+import { series } from "../../alerting/rule-case.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";
 import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";
@@ -12,7 +13,7 @@ import { buildRelease } from "../../side-by-side/history.ts";
 import { type Monitoring, monitoringIn } from "../../side-by-side/rules.ts";
 import { STACK_DEFAULTS } from "./ordinary-week/alertmanager.ts";
 import { alertsOfWeek, scoreWeek } from "./ordinary-week/score.ts";
-import { ordinaryWeek } from "./ordinary-week/story.ts";
+import { DAY, ordinaryWeek } from "./ordinary-week/story.ts";
 
 const week = ordinaryWeek(Number(process.env["STALEWATCH_SEED"] ?? 1));
 
@@ -47,7 +48,29 @@ describeReal("an ordinary week of controllers", ["promtool"], () => {
       await annotate(`checkout: ${JSON.stringify(score)}`);
       await annotate(`release: ${JSON.stringify(scoreWeek(week, firedInRelease, setup(release.alertmanager)))}`);
       expect(score).toMatchObject({ missed: [], wrong: [], interrupted: [] });
+      expect(score.notificationsPerFault).toBeLessThanOrEqual(2);
       expect(score.slowestResolution).toBeLessThanOrEqual(10);
+    },
+  );
+
+  it(
+    "keeps paging for an operator that is down for two days, until ten minutes after its repair",
+    { timeout: 600_000 },
+    () => {
+      const target = { namespace: "nodes", job: "kubernetes-pods", pod: "karpenter-7d9f8b6c55-x2k4p", instance: "a" };
+      const repair = 2 * DAY + 60;
+      const all = [
+        series("up", target, 0, 1),
+        series("controller_runtime_max_concurrent_reconciles", target, undefined, 1),
+      ];
+      const alerts = firedAlerts(
+        checkout.rules,
+        all.map((one) => ({ ...one, until: repair })),
+        repair + 30,
+      );
+      expect(alerts.filter(({ labels }) => labels["program"] === "karpenter")).toMatchObject([
+        { labels: { alertname: "StalewatchControllerDown" }, from: 17, until: repair + 6, wasInterrupted: false },
+      ]);
     },
   );
 

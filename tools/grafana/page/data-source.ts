@@ -23,8 +23,6 @@ export function timeRangeOf(view: View): TimeRange {
 /** The width of the panel decides on the step. */
 export async function queryPanel(panel: Panel, width: number, view: View): Promise<DataFrame[]> {
   const { targets = [], maxDataPoints = width } = panel;
-  const source = view.dashboard.panels.find(({ id }) => id !== undefined && id === targets[0]?.panelId);
-  if (source) return queryPanel(source, width, view);
   const tables = targets.filter(({ format }) => format === "table").length;
   const answers = targets.map(async (target) => {
     const shortest = target.interval || panel.interval || `${view.scrapeSeconds}s`;

@@ -9,6 +9,10 @@ generated: {
           "record": "instance:stalewatch_internal_program:info",
           "expr": "label_replace(label_join(label_replace(label_replace(label_replace(label_replace(\n  topk by ({{ $.clusterLabel }}, namespace, job, instance) (1,\n    2 * group by ({{ $.clusterLabel }}, namespace, job, instance, service, pod, exported) (label_replace(label_replace(\n      stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or last_over_time(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]) and on ({{ $.clusterLabel }}, namespace, job, instance, pod) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0,\n      \"exported\", \"$1\", \"program\", \"(.*)\"),\n      \"exported\", \"$1\", \"exported_program\", \"(.+)\"))\n    or group by ({{ $.clusterLabel }}, namespace, job, instance, service, pod) (\n      leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or stalewatch_own_cache_state{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      or up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0\n    )\n  ) ^ 0,\n  \"program\", \"$1\", \"job\", \"(.*)\"),\n  \"program\", \"$1\", \"exported\", \"(.+)\"),\n  \"program\", \"$1\", \"service\", \"(.+)\"),\n  \"program\", \"$1$2$3\", \"pod\", \"(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|((?:kube|cloud)-(?:apiserver|controller-manager|scheduler))-.+|(.+?)(?:(?:-[0-9]+){4}|-[0-9]+|-[^-aeiouy]{5,15})\"),\n  \"program_id\", \"/\", \"namespace\", \"program\"),\n  \"program\", \"$1\", \"exported\", \"(.+)\")",
         },
+        {
+          "record": "instance:stalewatch_internal_listed:info",
+          "expr": "instance:stalewatch_internal_program:info\nand on ({{ $.clusterLabel }}, namespace, job, instance) (\n  last_over_time(workqueue_adds_total{name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])\n  or leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or stalewatch_own_cache_state{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)\nunless on ({{ $.clusterLabel }}, job, instance) (\n  last_over_time(stalewatch_check_threshold_seconds{check=\"job-failed\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])\n  or last_over_time(workqueue_adds_total{name=\"autoregister\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])\n    unless ignoring (name) last_over_time(workqueue_adds_total{name=\"deployment\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])\n)",
+        },
       ],
     },
     {
@@ -1202,6 +1206,11 @@ generated: {
     "# namespace and the workload, which comes from the pod's name. Without a pod, it's the Service, the exported",
     "# name or the job. program is the name that a Stalewatch library exports, or else the same as in the id.",
     "# topk keeps one series per process.",
+  ],
+  "instance:stalewatch_internal_listed:info": [
+    "# The processes that the dashboards show. That leaves out the sidecar, the kubelet, which only has queues",
+    "# for its certificates and logs, and the API server, unless it also runs the Kubernetes controllers, as in",
+    "# k3s.",
   ],
   "resource:apiserver_late_reads:group": ["# The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of","# the API server, because one can be stale while the others answer most reads."],
   "resource:apiserver_failed_checks:group": ["# The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which","# is not an increase, so a new series counts too."],

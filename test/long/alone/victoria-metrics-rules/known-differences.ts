@@ -96,14 +96,6 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
       ],
     },
   },
-  ...ORDERS.map((order, delay): KnownDifferences => ({
-    reason: `waits that end only every third minute are noticed later, in the order of ${order}`,
-    orders: [order],
-    scenarios: each(
-      ["StalewatchStaleSkips fires if one wait ends in 3 minutes"],
-      `StalewatchStaleSkips (warning) starts ${2 + delay} min later`,
-    ),
-  })),
   {
     reason: "recorded shares come up to two intervals later, so a short or interrupted series of skips falls short",
     orders: ["vmalert"],

@@ -101,18 +101,14 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^fleet: DriftCheck, p50$/, [0, 0.5], "its worker is idle"),
     ],
     "Are the controllers responding?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
-    Programs: [value("quiet", undefined, [5, 20], "five programs are scraped, and the sidecar knows a few more")],
-    "With a problem": [value("frozen", undefined, [2, 10], "two caches are frozen")],
     stale_sync_skips_total: [value("late", undefined, [SKIPS_OF_MACHINES[0], 600], "Machines wait for their Jobs")],
     store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
     requeues_total: [value("quiet", undefined, AT_LEAST_THE_BEATS, BEATS)],
     "Programs, worst first": [
-      value("frozen", /^reports Cache \w+ jobs cache: .*Lag$/, [120, 230], FREEZE),
+      value("frozen", /^reports .*Lag$/, [120, 230], FREEZE),
       value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
-    Errors: [value("quiet", /: error$/, [0, 0], "no reconcile fails")],
-    "Reconciles by result": [value("quiet", /^requeue_after$/, AT_LEAST_THE_BEATS, BEATS)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
       value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
@@ -166,10 +162,10 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
   "Sync period": {
     Controllers: [
       value("quiet", /^metronome beat Busy$/, [0.9, 1.05], "its only worker never rests"),
-      value("quiet", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
       value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
     ],
+    Resyncs: [value("quiet", /^metronome beat Objects$/, [12, 12], "there are twelve beats")],
     "Worker time": [
       value("quiet", /^metronome: in reconciles$/, [0.9, 1.05], "its only worker never rests"),
       value("quiet", /^metronome: in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),

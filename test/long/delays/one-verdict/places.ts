@@ -86,14 +86,12 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     );
   }
   const lag = sample.lag.map((cache) => `${cache.target} ${cache.resource} ${cache.state}`);
-  const asStatus = String.raw`Cache ${STALE} \| ${resource} cache: `;
-  // A critical problem takes the status from a lagging cache, which then only shows in the Cache column.
-  const nextToWorseStatus = String.raw`(Stopped|Not responding) \| .* \| Cache: ${STALE}`;
   const rows = {
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| (${asStatus}|${nextToWorseStatus})`],
+    // The cause names the cache, also if a worse problem has taken the status.
+    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| .*\b${resource} cache: `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

@@ -43,18 +43,18 @@ function optional(cells: Patterns): string {
 const ROWS: Patterns = {
   ...each("(COUNT|no sidecar)( in red)?", COUNTS),
   ...each("COUNT|none seen", ["Unfinished Jobs", "Succeeded in 1 hour"]),
-  [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", "Spread over": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
+  [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", Namespaces: "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
   [FINDINGS]: String.raw`${FINDING} | \4`,
   "Failed runs of frequent work": "WORD | WORD | TEXT | Share: SHARE | Failed: COUNT | Runs: COUNT",
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
-  ...each("COUNT( in red)?", ["Programs", "With a problem"]),
   ...each("RATE", OF_LIBRARY),
-  [PROGRAMS]: `TEXT( | TEXT){1,4}${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Cache: "WORD", Lag: "TIME", Skips: "RATE" })}`,
+  [PROGRAMS]: `TEXT( | TEXT){0,3}${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Restarts: "COUNT", Lag: "TIME", Skips: "RATE" })}`,
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
-  Controllers: `WORD | WORD${optional({ Busy: "SHARE", Queued: "COUNT", Workers: "COUNT", Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)", Recommended: "TIME" })}`,
+  Controllers: `WORD | WORD${optional({ Recommended: "(TIME|run tune)", Period: "(TIME|off|unknown)", Wait: "TIME", Busy: "SHARE", Queued: "COUNT", Workers: "COUNT" })}`,
+  Resyncs: `WORD | WORD${optional({ Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)" })}`,
   "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", "Late by": "TIME" })}`,
   ...each("(LEGEND )?p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Requeue lateness"]),
   ...each("LEGEND: TIME", [
@@ -75,8 +75,6 @@ const ROWS: Patterns = {
     "Skipped reconciles",
     "Failed watches and requests",
     "Requeues by interval",
-    "Errors",
-    "Reconciles by result",
     "Results by controller",
     "Reconcile triggers",
     "Errors and retries",
@@ -99,7 +97,7 @@ function findings(count: number, verdict: string, owner: string, finding: string
 
 /** `busy` is a percentage. */
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Busy: ${busy}% | Queued: COUNT | Workers: 4 | Objects: 100 | Work per resync: TIME | Period: ${period} | Recommended: TIME`;
+  return `shop-operator | orders | Recommended: TIME | Period: ${period} | Wait: TIME | Busy: ${busy}% | Queued: COUNT | Workers: 4`;
 }
 
 /** The whole text of each table and stat, and of some graphs. */
@@ -110,11 +108,9 @@ const HEALTHY: Patterns = {
   [FINDINGS]: "",
   "Failed runs of frequent work": "ROWS",
   "All stale caches": "",
-  // A resync may be in the queue.
-  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?((WORD|API server)( | WORD)? | OK.*\n)+",
-  Programs: "COUNT\n",
-  // The faults check the rows that it counts.
-  "With a problem": "COUNT( in red)?\n",
+  // A resync may be in the queue. Any other row has names and numbers, but no status.
+  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?(WORD( | [a-z-]+)?( | [A-Z][a-z]+: .*)?\n)+",
+  Resyncs: among("shop-operator | orders | Objects: 100 | Work per resync: TIME | Period: 20 s"),
   ...each("RATE\n", OF_LIBRARY),
   CronJobs: among(
     "steady | heartbeat | WORD | Last result: Succeeded | Missed: 0 | Succeeded ago: TIME | Next run in: TEXT",
@@ -189,7 +185,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   "short sync period": {
     // Resyncs supersede the requeues.
     "Requeue lateness": "ROWS",
-    [PROGRAMS]: "shop-operator | Queue backlog | orders: .*\n((WORD|API server)( | WORD)? | OK.*\n)*",
+    [PROGRAMS]: "shop-operator | Queue backlog | Controller orders | .*\nROWS",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
   "failed nightly run": {

@@ -16,7 +16,7 @@ import {
 import { Manager } from "../../../../src/library/manager/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../../src/testing/index.ts";
 import { eventually, pause } from "../../../real/harness/index.ts";
-import { scrapeJob, sidecarJob } from "./scrape-jobs.ts";
+import { podJob, sidecarJob } from "./scrape-jobs.ts";
 
 export const STUCK_JOBS = 200;
 
@@ -59,11 +59,11 @@ export async function startCrowd(stack: AsyncDisposableStack): Promise<object[]>
   lateMs = 0;
   const programs = await Promise.all(PROGRAMS.map((kind) => startProgram(stack, cluster, kind)));
   const sidecar = stack.adopt(new RunningSidecar(), (running) => running.stop());
-  const targets = programs.map(({ name, url }) => targetOf(name, url));
+  const targets = programs.map(({ name, url }) => ({ ...targetOf(name, url), programId: `operators/${name}` }));
   const { metrics } = await sidecar.start({ cluster: cluster.connect(), targets, version, env: { log: noopLog } });
   await pause(CHANGE_EVERY_MS / 2);
   for (const { events } of programs.slice(0, FROZEN_PROGRAMS)) events.pause();
-  const jobs = [sidecarJob(metrics), ...programs.map(({ name, url }) => scrapeJob(name, url))];
+  const jobs = [sidecarJob(metrics), ...programs.map(({ name, url }) => podJob("operators", name, url))];
   return jobs.map((job) => ({ ...job, relabel_configs: [{ target_label: "cluster", replacement: "prod-eu-west-1" }] }));
 }
 

@@ -9,11 +9,13 @@ import { noopLog, systemClock } from "../../../../src/library/base/index.ts";
 import type { CachesReport } from "../../../../src/library/status/index.ts";
 import { Daemon, eventually, freePort, Kubelet, RealCluster, requireTool } from "../../../real/harness/index.ts";
 import { createMachine, createObjects } from "../../delays/one-verdict/workload.ts";
-import { scrapeJob, sidecarJob } from "./scrape-jobs.ts";
+import { podJob, scrapeJob, sidecarJob } from "./scrape-jobs.ts";
 
 /** The demo's controller `orders` needs 3 s for a resync. */
 const SHORT_PERIOD_MS = 2_000;
 const GOOD_PERIOD_MS = 60_000;
+
+const MANAGER_POD = { namespace: "kube-system", pod: "kube-controller-manager-control-plane" };
 
 /** What the demo leaves to explore, and its sync period that is too short. */
 export async function startFaults(stack: AsyncDisposableStack): Promise<object[]> {
@@ -46,12 +48,12 @@ export async function startControlPlane(stack: AsyncDisposableStack): Promise<{ 
   stack.use(new Daemon({ name: "fleet", directory: cluster.directory, command: requireTool("fleet-operator"), args }));
   const { certFile, keyFile } = cluster.admin;
   const tls = { ca_file: cluster.authority.ca.certFile, cert_file: certFile, key_file: keyFile };
-  const manager = { ...scrapeJob("kube-controller-manager", cluster.controllerManagerUrl), tls_config: tls };
-  const apiServer = { ...scrapeJob("apiserver", cluster.server), tls_config: tls };
-  const operator = {
-    ...scrapeJob("fleet-controller-manager-metrics-service", `http://${address}`),
-    relabel_configs: [{ target_label: "namespace", replacement: "fleet-system" }],
+  const manager = {
+    ...scrapeJob("kube-controller-manager", cluster.controllerManagerUrl, MANAGER_POD),
+    tls_config: tls,
   };
+  const apiServer = { ...scrapeJob("apiserver", cluster.server), tls_config: tls };
+  const operator = podJob("fleet-system", "fleet-controller-manager", `http://${address}`);
   return { go: [operator, apiServer], manager: [manager] };
 }
 
@@ -64,8 +66,8 @@ async function startWork(
   await stage.restartSidecar();
   const { metrics = "" } = await stack.use(stage.startOrders(syncPeriodMs)).whenListening();
   return {
-    sidecar: [sidecarJob(stage.urls.metrics), scrapeJob(EXTERNAL, stage.external.url)],
-    programs: [scrapeJob(RUNNER, stage.urls.runnerMetrics), scrapeJob("orders", metrics)],
+    sidecar: [sidecarJob(stage.urls.metrics), podJob(NAMESPACE, EXTERNAL, stage.external.url)],
+    programs: [podJob(NAMESPACE, RUNNER, stage.urls.runnerMetrics), podJob(NAMESPACE, "orders", metrics)],
   };
 }
 

@@ -1,6 +1,7 @@
 // What Prometheus scrapes on one day of the story, once a minute.
 import type { Labels, Series } from "../../../alerting/evaluate.ts";
 import {
+  BY_SERVICE,
   DAY,
   type Day,
   type Happening,
@@ -130,7 +131,9 @@ function targetsOf(program: Program, day: Day): Target[] {
   return lives.flatMap((life, generation) => {
     const responds = (minute: number): boolean => {
       const isStarting = minute === life.from && minute > 0;
-      return !isStarting && ageOf(minute, "dead") === undefined && (crashAge(minute) ?? 3) % 4 === 3;
+      // It runs for 40 minutes, and is then away for two.
+      const hasCrashed = (ageOf(minute, "slow crash loop") ?? 2) % 42 < 2;
+      return !isStarting && !hasCrashed && ageOf(minute, "dead") === undefined && (crashAge(minute) ?? 3) % 4 === 3;
     };
     const starts: number[] = [];
     for (let minute = life.from; minute < life.until; minute++) {
@@ -148,7 +151,10 @@ function targetsOf(program: Program, day: Day): Target[] {
       ];
       if (isElected) metrics.push(["leader_election_master_status", { name }, (minute) => Number(leads(minute))]);
       const pod = `${name}-7d9f8b6c${generation}-x2k4${replica}`;
-      return program.jobs.map((job) => ({ labels: { namespace, job, pod, instance: pod }, life, responds, metrics }));
+      return program.jobs.map((job) => {
+        const labels = { namespace, job, instance: pod, ...(job === BY_SERVICE ? { service: name } : { pod }) };
+        return { labels, life, responds, metrics };
+      });
     });
   });
 }
@@ -186,6 +192,19 @@ function sidecarOf(day: Day): Target {
     ["stalewatch_installed_timestamp_seconds", {}, () => 0],
     ["stalewatch_api_server_unreachable_seconds", {}, (minute) => 60 * ((cutOffFor(minute) ?? -0.5) + 0.5)],
     ...leases,
+    ...PROGRAMS.flatMap(({ name, namespace }): Metric[] => {
+      const id = { program_id: `${namespace}/${name}` };
+      const ownAge = agesIn(day, name);
+      return [
+        ["stalewatch_controller_lease_info", { ...id, namespace, owner_name: name }, () => 1],
+        [
+          "stalewatch_controller_removed_info",
+          id,
+          (minute) => (ownAge(minute, "scaled to zero") === undefined ? undefined : 1),
+        ],
+      ];
+    }),
+    ["stalewatch_target_program_info", { target: "backup", program: "backup", program_id: "data/backup" }, () => 1],
     ...measured(watchCache, "lagging", (minute) => ageOf(minute, "stale API server")),
     ...measured(backupCache, "stalled", (minute) => backupAge(minute, "forbidden", "stale API server")),
   ];

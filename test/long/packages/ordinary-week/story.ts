@@ -13,6 +13,9 @@ export interface Program {
   readonly library?: "go" | "typescript";
 }
 
+/** The scrape job for annotated Services, whose targets have no `pod` label. */
+export const BY_SERVICE = "kubernetes-service-endpoints";
+
 const FLUX = ["source", "kustomize", "helm", "notification"].map((name): Program => {
   return { name: `${name}-controller`, namespace: "flux-system", jobs: ["flux-system/flux"] };
 });
@@ -24,6 +27,9 @@ export const PROGRAMS: readonly Program[] = [
   { name: "backup", namespace: "data", jobs: ["backup"], library: "typescript" },
   { name: "ingress", namespace: "tools", jobs: ["kubernetes-pods"] },
   { name: "preview", namespace: "tools", jobs: ["kubernetes-pods"] },
+  { name: "karpenter", namespace: "nodes", jobs: ["kubernetes-pods"] },
+  { name: "dns", namespace: "network", jobs: [BY_SERVICE] },
+  { name: "vpn", namespace: "network", jobs: [BY_SERVICE] },
 ];
 
 export interface Period {
@@ -40,6 +46,7 @@ export interface Happening extends Period {
 type FaultKind =
   | "dead"
   | "crash loop"
+  | "slow crash loop"
   | "stuck workers"
   | "failing"
   | "overloaded"
@@ -51,13 +58,19 @@ type FaultKind =
   | "sidecar cut off";
 
 /** The faults that someone repairs by replacing the pods. The others end in the same process. */
-export const REPLACES_PODS: ReadonlySet<Happening["kind"]> = new Set(["dead", "crash loop", "stuck workers"]);
+export const REPLACES_PODS: ReadonlySet<Happening["kind"]> = new Set([
+  "dead",
+  "crash loop",
+  "slow crash loop",
+  "stuck workers",
+]);
 
 /** The lasting faults of each day, with their start after the day's first one, and their length. */
 const PLOTS: readonly (readonly [kind: FaultKind, program: string | undefined, after: number, minutes: number])[][] = [
   [
     ["dead", "helm-controller", 0, 70],
     ["failing", "kustomize-controller", 30, 70],
+    ["dead", "dns", 200, 50],
   ],
   [
     ["outage", undefined, 0, 30],
@@ -70,6 +83,7 @@ const PLOTS: readonly (readonly [kind: FaultKind, program: string | undefined, a
   [
     ["stale API server", undefined, 0, 35],
     ["overloaded", "ingress", 120, 60],
+    ["slow crash loop", "karpenter", 200, 240],
   ],
   [
     ["sidecar cut off", undefined, 0, 80],
