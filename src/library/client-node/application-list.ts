@@ -39,7 +39,7 @@ export interface ApplicationListOptions {
   readonly path: string;
   readonly list: ListFunction<unknown>;
   /** Gets its `kind` from the first list that names one. */
-  readonly resource: Resource & { kind: string; readonly read: NonNullable<Resource["read"]> };
+  readonly resource: Resource & { kind: string; readonly read: (json: Record<string, unknown>) => KubeObject };
   readonly scope: Scope;
 }
 

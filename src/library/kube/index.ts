@@ -6,7 +6,6 @@ export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
 export { podNamespace } from "./auth/service-account.ts";
-export type { AuthenticatingKubeConfig } from "./auth/application-credentials.ts";
 export { loadCluster, transportOf } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
 export {

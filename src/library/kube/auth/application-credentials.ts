@@ -1,16 +1,9 @@
 import { omitUndefined } from "../../base/index.ts";
+import type { AuthenticatingKubeConfig } from "../api.ts";
 import { TransportFailure } from "../transport/failure.ts";
 import type { TlsOptions } from "../transport/trust.ts";
 import { problemOf } from "./credential-values.ts";
 import { type CredentialSource, type CurrentCredentials, fingerprintOf } from "./credentials.ts";
-
-/** A `KubeConfig` of `@kubernetes/client-node` 0.17 or newer. */
-export interface AuthenticatingKubeConfig {
-  getCurrentCluster(): { readonly server: string; readonly proxyUrl?: string | undefined } | null;
-  readonly applyToHTTPSOptions?: (options: never) => Promise<void>;
-  /** The spelling of early 0.x versions. */
-  readonly applytoHTTPSOptions?: (options: never) => Promise<void>;
-}
 
 interface HttpsOptions extends TlsOptions {
   headers: Record<string, string | number | string[] | undefined>;
