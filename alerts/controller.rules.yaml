@@ -58,13 +58,14 @@ groups:
       - record: instance:stalewatch_internal_operator:timestamp
         expr: |-
           time() * instance:stalewatch_internal_program:info
-          and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles or stalewatch_own_cache_state)
+          and on (cluster, namespace, job, instance)
+            (stalewatch_program_info or controller_runtime_max_concurrent_reconciles or stalewatch_own_cache_state)
           unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
-      # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
-      # doesn't export its start time, repeated outages count as restarts.
+      # The processes that have restarted twice in 30 minutes, most recently within the last 5. For a process that
+      # doesn't export its start time, two outages in 20 minutes count instead.
       - record: instance:stalewatch_internal_crashing:group
         expr: |-
-          changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
+          changes(process_start_time_seconds[30m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
           or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
             unless on (cluster, namespace, job, instance) process_start_time_seconds
       # When each operator process was last seen, under its latest name. It's forgotten a day after the next rule
@@ -79,8 +80,11 @@ groups:
       # workload whose new pods have never worked.
       - record: instance:stalewatch_internal_expected:timestamp
         expr: |-
-          instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
-          or instance:stalewatch_internal_known:timestamp and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group and on (cluster, namespace, job, instance) up
+          instance:stalewatch_internal_known:timestamp
+            and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
+          or instance:stalewatch_internal_known:timestamp
+            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+            and on (cluster, namespace, job, instance) up
           or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
             and on (cluster, job, program_id) instance:stalewatch_internal_program:info
             unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
@@ -94,16 +98,20 @@ groups:
               unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             )
           )
-          or 2 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-          or 1 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) leader_election_master_status
-          or 3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) instance:stalewatch_internal_operator:timestamp
+          or 2 * instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+          or 1 * instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) leader_election_master_status
+          or 3 * instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) instance:stalewatch_internal_operator:timestamp
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
           max by (cluster, namespace, job, program, program_id) (
-            last_over_time(instance:stalewatch_internal_health:score[150s]) and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
+            last_over_time(instance:stalewatch_internal_health:score[150s])
+              and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
             or 0 * instance:stalewatch_internal_expected:timestamp
           ) < 3
         for: 10m
@@ -129,7 +137,9 @@ groups:
           max by (cluster, namespace, job, instance, pod) (
             process_start_time_seconds and timestamp(process_start_time_seconds) - process_start_time_seconds > 300 < 900
             and changes(process_start_time_seconds[30m]) > 0
-            and on (cluster, namespace, job, instance) (instance:stalewatch_internal_program:info and on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp)
+            and on (cluster, namespace, job, instance) (
+              instance:stalewatch_internal_program:info and on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
+            )
           )
           unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0
       # Fires if an operator's process has restarted as many times in 6 hours as the threshold, most recently

@@ -57,10 +57,15 @@ export const LAG_BEGINNING: Hold = {
 )`,
 };
 
+function outsideParentheses(expr: string): string {
+  const shorter = expr.replaceAll(/\([^()]*\)/g, "");
+  return shorter === expr ? expr : outsideParentheses(shorter);
+}
+
 /** Returns the expression of an alert without the series that are held back. */
 export function withHolds(expr: string, holds: readonly Hold[]): string {
-  // `or` binds less tightly than `unless`. A line that isn't indented is outside all parentheses.
-  const operand = holds.length > 0 && /^or /m.test(expr) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
+  // `or` binds less tightly than `unless`.
+  const operand = holds.length > 0 && /\bor\b/.test(outsideParentheses(expr)) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
   return [operand, ...holds.map(({ on, series }) => `unless on (${on}) ${series}`)].join("\n");
 }
 

@@ -38,12 +38,16 @@ const controllerDown: AlertRule = {
     unless on (${INSTANCE}) ${CRASHING}
   )
 )
-or 2 * ${NAMES} and on (${INSTANCE}) ${CRASHING}
-or 1 * ${NAMES} and on (${INSTANCE}) ${LEADER}
-or 3 * ${NAMES} and on (${INSTANCE}) ${OPERATORS}`,
+or 2 * ${NAMES}
+  and on (${INSTANCE}) ${CRASHING}
+or 1 * ${NAMES}
+  and on (${INSTANCE}) ${LEADER}
+or 3 * ${NAMES}
+  and on (${INSTANCE}) ${OPERATORS}`,
   },
   expr: `max by (${ABOUT_PROGRAM}) (
-  ${recent(HEALTH)} and on (${WORKLOAD}, program) ${EXPECTED}
+  ${recent(HEALTH)}
+    and on (${WORKLOAD}, program) ${EXPECTED}
   or 0 * ${EXPECTED}
 ) < 3`,
   // Longer than a rollout, and than the sidecar needs to report the same program.
@@ -52,7 +56,10 @@ or 3 * ${NAMES} and on (${INSTANCE}) ${OPERATORS}`,
   heldBy: [
     {
       on: "cluster, program_id",
-      series: `(${KNOWN} > on (cluster) group_left () (${CLUSTER_CUT_OFF.series} - ${SCRAPE_MARGIN_SECONDS}))`,
+      series: `(
+  ${KNOWN}
+  > on (cluster) group_left () (${CLUSTER_CUT_OFF.series} - ${SCRAPE_MARGIN_SECONDS})
+)`,
     },
   ],
   when: "every replica of a program is down, in a crash loop, or not the leader",
@@ -71,7 +78,9 @@ const controllerRestarting: AlertRule = {
 max by (${INSTANCE}, pod) (
   ${START} and timestamp(${START}) - ${START} > 300 < 900
   and changes(${START}[30m]) > 0
-  and on (${INSTANCE}) (${NAMES} and on (${WORKLOAD}) ${OPERATORS})
+  and on (${INSTANCE}) (
+    ${NAMES} and on (${WORKLOAD}) ${OPERATORS}
+  )
 )
 unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0`,
   },
@@ -115,11 +124,12 @@ export const availabilityRules: RuleGroup = {
   records: {
     [OPERATORS]: `# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the time.
 time() * ${NAMES}
-and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS} or ${OWN_STATE})
+and on (${INSTANCE})
+  (${PROGRAM_INFO} or ${WORKERS} or ${OWN_STATE})
 unless on (${INSTANCE}) stalewatch_check_threshold_seconds`,
-    [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
-# doesn't export its start time, repeated outages count as restarts.
-changes(${START}[20m]) > 1 and timestamp(${START}) - ${START} < 300
+    [CRASHING]: `# The processes that have restarted twice in 30 minutes, most recently within the last 5. For a process that
+# doesn't export its start time, two outages in 20 minutes count instead.
+changes(${START}[30m]) > 1 and timestamp(${START}) - ${START} < 300
 or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
   unless on (${INSTANCE}) ${START}`,
     [KNOWN]: `# When each operator process was last seen, under its latest name. It's forgotten a day after the next rule drops it.
@@ -129,8 +139,11 @@ topk by (${INSTANCE}) (1,
 )`,
     [EXPECTED]: `# The operator processes that should be running: those that are still a target, and the last one of a workload
 # whose new pods have never worked.
-${KNOWN} and on (${INSTANCE}, program_id) ${NAMES}
-or ${KNOWN} and on (${INSTANCE}) ${CRASHING} and on (${INSTANCE}) up
+${KNOWN}
+  and on (${INSTANCE}, program_id) ${NAMES}
+or ${KNOWN}
+  and on (${INSTANCE}) ${CRASHING}
+  and on (${INSTANCE}) up
 or topk by (${WORKLOAD}) (1, ${KNOWN})
   and on (${WORKLOAD}) ${NAMES}
   unless on (${WORKLOAD}) ${OPERATORS}`,

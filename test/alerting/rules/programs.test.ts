@@ -73,6 +73,13 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     [...orders, started((minute) => minute - (minute % 3))],
     "ControllerDown ops/orders from 16",
   ],
+  "crashes after 4 minutes, with 7 minutes until it responds again": [
+    [
+      ...pod("orders", (minute) => minute % 11 < 4),
+      { ...started((minute) => minute - (minute % 11)), isLost: (minute) => minute % 11 >= 4 },
+    ],
+    "ControllerDown ops/orders from 27",
+  ],
   "crashes after which objects wait": [
     [
       ...orders,
