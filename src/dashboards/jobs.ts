@@ -178,7 +178,7 @@ export const jobsDashboard: DashboardSpec = {
     },
     {
       type: "stat",
-      title: "Unfinished Jobs",
+      title: "Unfinished",
       description: "Jobs that are running or stuck, excluding suspended ones.",
       unit: "short",
       noValue: "none seen",
@@ -186,9 +186,9 @@ export const jobsDashboard: DashboardSpec = {
     },
     {
       type: "stat",
-      title: "Succeeded in 1 hour",
+      title: "Succeeded",
       description: "Jobs that succeeded in the last hour.",
-      unit: "short",
+      unit: "suffix:/hour",
       noValue: "none seen",
       queries: [{ expr: `round(sum(${finished("increase", "succeeded", "1h")}))` }],
     },

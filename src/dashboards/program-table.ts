@@ -22,13 +22,14 @@ const SCRAPED = `group by (${ROW}, namespace, program, scope, job, pods) (${rela
 )})`;
 
 /**
- * Names the programs that have an alert or that the sidecar knows, which needn't be scraped. No filter hides an alert about the control
- * plane. An id with a colon is a target's address, and has no namespace.
+ * Names the programs that have an alert or a finding, or whose workload the sidecar knows. They needn't be scraped. No filter hides an
+ * alert about the control plane. An id with a colon is a target's address, and has no namespace.
  */
 const REPORTED = `0 * group by (${ROW}, namespace, program) (${relabel(
   `ALERTS{${CONTROLLER}, program_id!=""}
 or ALERTS{${CLUSTER}, program_id=~"kube-system/kube-.+"}
-or stalewatch_controller_status{${CONTROLLER}, program_id!="", status="ok"}`,
+or stalewatch_controller_finding_info{${CONTROLLER}, program_id!=""}
+or stalewatch_controller_status{${CONTROLLER}, program_id=~".+/.+", status="ok"}`,
   ["namespace", "$1", "program_id", "([^/]*)/[^:]+|.*"],
   ["name", "$1$2", "program_id", "[^/]*/([^:]+)|(.*)"],
   copyLabel("program", "name"),
@@ -82,7 +83,7 @@ export const programTable: PanelSpec = {
     {
       heading: "Program",
       label: "program",
-      width: 185,
+      width: 168,
       links: [
         {
           title: "Show only this program",

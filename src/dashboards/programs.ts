@@ -1,5 +1,5 @@
 // Queries that turn the series of processes into one value per program, however often each process is scraped.
-import { INSTANCE, LEADER, LISTED, NAMES, PROGRAM, withLabel } from "../alerting/index.ts";
+import { INSTANCE, LEADER, LISTED, NAMES, PROGRAM } from "../alerting/index.ts";
 import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec } from "./panels.ts";
 
 /** Where the names of programs come from. */
@@ -46,13 +46,6 @@ export function rateOf(counter: string, selector: string, without?: string): str
 
 export function perMinute(rates: string, by: string, naming?: Naming): string {
   return `60 * ${totalOf(rates, by, naming)}`;
-}
-
-/** Combines series, and tells them apart by a label. */
-export function labeled(label: string, seriesByValue: Readonly<Record<string, string>>): string {
-  return Object.entries(seriesByValue)
-    .map(([value, series]) => withLabel(label, value, series))
-    .join("\nor ");
 }
 
 /** The maximum of a gauge in each step of a graph. A step that is shorter than the scrape interval may have no sample. */

@@ -53,7 +53,7 @@ export const queuePanels: readonly PanelSpec[] = [
     description:
       "Errors are retried with backoff. Skipped reconciles count as requeue_after in TypeScript, and as success or requeue in Go.",
     unit: PER_MINUTE,
-    width: 12,
+    width: 24,
     noValue: "Needs controller-runtime or the Stalewatch library",
     queries: [{ expr: perMinute(rateOf("controller_runtime_reconcile_total", CONTROLLER), "controller, result") }],
   },
@@ -62,7 +62,7 @@ export const queuePanels: readonly PanelSpec[] = [
     title: "Reconcile duration",
     description:
       "If the longest in-progress time keeps growing, a reconcile is stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
-    width: 12,
+    width: 24,
     noValue: "No reconciles have run, or no controller exports reconcile durations",
     queries: [
       ...durations.queries,

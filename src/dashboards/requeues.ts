@@ -61,8 +61,7 @@ export const intervals: PanelSpec = {
     ...[LATE_RUNS, LATE_CRONJOBS].map((expr) => ({ name: "Runs are late by", expr })),
   ],
   columns: [
-    { heading: "Program", label: "program", width: 130 },
-    { heading: "Namespace", label: "namespace", width: 105 },
+    { heading: "Program", label: "program", width: 110 },
     {
       heading: "Controller",
       label: "controller",
@@ -72,7 +71,7 @@ export const intervals: PanelSpec = {
         { title: "Show its queue and workers", dashboard: "sync-period", variables: { controller: "controller" } },
       ],
     },
-    { heading: "Interval", label: "interval", width: 105, grows: true },
+    { heading: "Interval", label: "interval", width: 140 },
     { heading: "Configured", width: 95 },
     { heading: "Mean requested", width: 125 },
     { heading: "Fired", width: 80, unit: PER_MINUTE },

@@ -74,9 +74,9 @@ export const workByCause: PanelSpec = {
     ...WAITS.map((expr) => ({ name: "Late by", expr })),
   ],
   columns: [
-    { heading: "Program", label: "program", width: 112 },
+    { heading: "Program", label: "program", width: 105 },
     { heading: "Controller", label: "controller", width: 130, grows: true },
-    { heading: "Cause", label: "cause", width: 100 },
+    { heading: "Cause", label: "cause", width: 96 },
     { heading: "Busy", width: 62, unit: "percentunit" },
     { heading: "Reconciles", width: 90, unit: PER_MINUTE },
     { heading: "Late by", width: 74, redFrom: DEFAULT_MAX_WAIT_SECONDS },

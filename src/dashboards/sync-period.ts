@@ -72,7 +72,7 @@ function busy(work: string): readonly string[] {
 const UNKNOWN = `-1 * ${perController(`${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0`)}`;
 
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 180 },
+  { heading: "Program", label: "program", width: 165 },
   { heading: "Namespace", label: "namespace", width: 110 },
   {
     heading: "Controller",
@@ -175,7 +175,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Share of the sync period",
-        width: 12,
+        width: 24,
         description:
           "How long a controller needs for one resync, and how long for its current backlog, each as a share of its sync period. At 100% or more, the next resync begins before the queue is empty. For Go controllers, the resync time is an estimate. Ignore it if a predicate filters out resyncs.",
         unit: "percentunit",
@@ -189,7 +189,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Queued objects",
-        width: 12,
+        width: 24,
         description: "Recent peak depth of the longest queues.",
         unit: "short",
         noValue: NO_QUEUES,

@@ -12,10 +12,10 @@ import {
   PIXELS_PER_COLUMN,
 } from "./panels.ts";
 
-/** Grafana shows this column only if the series have the label. It is wider if the others leave room, so that names do not wrap. */
+/** Grafana shows this column only if the series have the label. It is wider if the others leave plenty of room, so that names do not wrap. */
 function clusterColumn({ width = 24, columns = [] }: PanelSpec): ColumnSpec {
   const room = Math.floor(width * PIXELS_PER_COLUMN) - 10 - columns.reduce((sum, column) => sum + column.width, 0);
-  return { heading: "Cluster", label: "cluster", width: Math.max(90, Math.min(room, 140)) };
+  return { heading: "Cluster", label: "cluster", width: Math.max(90, Math.min(room - 150, 140)) };
 }
 
 /** A mean is NaN if nothing was observed. */

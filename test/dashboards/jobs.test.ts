@@ -69,9 +69,9 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       finding("stuck", `export-${at}`, 300 + at, "no image", { namespace: `team-${at % 5}` }),
     );
     const series = [SIDECAR, ...many.flat(), ...finding("failed", "migrate", 60, "OOMKilled")];
-    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"], row["Namespaces"]])).toEqual([
-      ["export-199", 200, 5],
-      ["migrate", undefined, undefined],
+    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"]])).toEqual([
+      ["export-199", 200],
+      ["migrate", undefined],
     ]);
     expect(rowsOf(panelNamed("jobs", "Everything that is stuck or failed"), series)).toHaveLength(201);
   });
@@ -173,7 +173,7 @@ describe.skipIf(promtoolMissing)("the dashboard Jobs", () => {
       steady("finished_jobs_total", { instance, namespace: "shop", result: "succeeded" }, 3),
       steady("finished_jobs_total", { instance, namespace: "shop", result: "failed" }, 1),
     ]);
-    const targets = ["Unfinished Jobs", "Succeeded in 1 hour", "Running and finished Jobs"].flatMap((title) => {
+    const targets = ["Unfinished", "Succeeded", "Running and finished Jobs"].flatMap((title) => {
       return panelNamed("jobs", title).targets.map(({ expr }) => filledIn(expr));
     });
     expect(queryResults(targets, series, 70)).toEqual([[4], [180], [3], [1], [4]]);

@@ -93,6 +93,9 @@ function firstMinute(alerts: readonly NotifiedAlert[]): number {
   return Math.min(...alerts.map(({ from }) => from));
 }
 
+/** The value of `program_id` may change in any release. */
 function hasAll(labels: Labels, wanted: Labels): boolean {
-  return Object.entries(wanted).every(([name, value]) => labels[name] === value);
+  return Object.entries(wanted).every(([name, value]) =>
+    name === "program_id" ? name in labels : labels[name] === value,
+  );
 }

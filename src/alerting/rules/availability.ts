@@ -12,7 +12,7 @@ import { ABOUT_PROGRAM, NAMES, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
 
 const OPERATORS = "instance:stalewatch_internal_operator:timestamp";
-export const KNOWN = "instance:stalewatch_internal_known:timestamp";
+const KNOWN = "instance:stalewatch_internal_known:timestamp";
 export const EXPECTED = "instance:stalewatch_internal_expected:timestamp";
 const CRASHING = "instance:stalewatch_internal_crashing:group";
 const HEALTH = "instance:stalewatch_internal_health:score";

@@ -212,7 +212,7 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
     });
 
     test("a hidden column", async () => {
-      expect(await flawsIn(tableOfWidth(300))).toEqual(['Sample: hides the column "Value"']);
+      expect(await flawsIn(tableOfWidth(200))).toEqual(['Sample: hides the column "Value"']);
       expect(await flawsIn(tableOfWidth(150))).toEqual([]);
     });
 

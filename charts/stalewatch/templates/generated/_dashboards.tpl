@@ -220,7 +220,7 @@ generated: {
         },
         "gridPos": {"x":12,"y":0,"w":4,"h":3},
         "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
-        "title": "Unfinished Jobs",
+        "title": "Unfinished",
         "description": "Jobs that are running or stuck, excluding suspended ones.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
@@ -247,8 +247,8 @@ generated: {
           "text": {"valueSize":32},
         },
         "gridPos": {"x":16,"y":0,"w":4,"h":3},
-        "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
-        "title": "Succeeded in 1 hour",
+        "fieldConfig": {"defaults":{"unit":"suffix:/hour","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
+        "title": "Succeeded",
         "description": "Jobs that succeeded in the last hour.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
@@ -399,7 +399,6 @@ generated: {
                 {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":4,"color":"red"}]}},
               ],
             },
-            {"matcher":{"id":"byName","options":"Namespaces"},"properties":[{"id":"custom.width","value":102},{"id":"unit","value":"short"}]},
             {"matcher":{"id":"byName","options":"check"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
           ],
@@ -407,12 +406,12 @@ generated: {
         "gridPos": {"x":0,"y":3,"w":24,"h":8},
         "transformations": [
           {"id":"merge","options":{}},
-          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #F","Value #G","Value #H"]},"alias":"For","timeSeries":false}},
+          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #E","Value #F","Value #G"]},"alias":"For","timeSeries":false}},
           {
             "id": "organize",
             "options": {
-              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #F":true,"Value #G":true,"Value #H":true},
-              "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"work_name":6,"For":7,"message":8,"Value #D":9,"Value #E":10},
+              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #E":true,"Value #F":true,"Value #G":true},
+              "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"work_name":6,"For":7,"message":8,"Value #D":9},
               "renameByName": {
                 "{{ $.clusterLabel }}": "Cluster",
                 "severity": "Severity",
@@ -424,7 +423,6 @@ generated: {
                 "For": "For",
                 "message": "Reason",
                 "Value #D": "Same reason",
-                "Value #E": "Namespaces",
               },
             },
           },
@@ -434,7 +432,7 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "label_replace(\n  label_replace(time() - min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, severity, check, message) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) group_left (message) topk by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) (1, stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on ({{ $.clusterLabel }}, check, message) count by ({{ $.clusterLabel }}, check, message) (group by ({{ $.namespaceLabel }}, owner_kind, owner_name, work_name, {{ $.clusterLabel }}, check, message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 3, \"state\", \"stuck\", \"\", \"\"),\n  \"state\", \"failed\", \"check\", \"job-failed\")",
+            "expr": "label_replace(\n  label_replace(time() - min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, severity, check, message) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) group_left (message) topk by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) (1, stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on ({{ $.clusterLabel }}, check, message) count by ({{ $.clusterLabel }}, check, message) (group by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check, message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 3, \"state\", \"stuck\", \"\", \"\"),\n  \"state\", \"failed\", \"check\", \"job-failed\")",
             "refId": "A",
             "instant": true,
             "format": "table",
@@ -452,32 +450,26 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "count by ({{ $.clusterLabel }}, check, message) (group by ({{ $.namespaceLabel }}, owner_kind, owner_name, work_name, {{ $.clusterLabel }}, check, message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 1",
+            "expr": "count by ({{ $.clusterLabel }}, check, message) (group by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check, message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 1",
             "refId": "D",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "count by ({{ $.clusterLabel }}, check, message) (group by ({{ $.namespaceLabel }}, {{ $.clusterLabel }}, check, message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 1",
+            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on () (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on ({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0)), \"message\", \"Nothing is stuck, and no recent failure needs attention.\", \"\", \"\"), \"severity\", \"ok\", \"\", \"\")",
             "refId": "E",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on () (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on ({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0)), \"message\", \"Nothing is stuck, and no recent failure needs attention.\", \"\", \"\"), \"severity\", \"ok\", \"\", \"\")",
+            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0), \"message\", \"The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor\", \"\", \"\"), \"severity\", \"unknown\", \"\", \"\")",
             "refId": "F",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0), \"message\", \"The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor\", \"\", \"\"), \"severity\", \"unknown\", \"\", \"\")",
-            "refId": "G",
-            "instant": true,
-            "format": "table",
-          },
-          {
             "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})), \"message\", \"Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.\", \"\", \"\"), \"severity\", \"warning\", \"\", \"\")",
-            "refId": "H",
+            "refId": "G",
             "instant": true,
             "format": "table",
           },
@@ -499,7 +491,7 @@ generated: {
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
-              "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Namespace"},
@@ -798,7 +790,7 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Severity"},
@@ -1267,12 +1259,12 @@ generated: {
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
-              "properties": [{"id":"custom.width","value":93},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Program"},
               "properties": [
-                {"id":"custom.width","value":185},
+                {"id":"custom.width","value":168},
                 {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                 {"id":"custom.wrapText","value":true},
                 {"id":"unit","value":"string"},
@@ -1584,7 +1576,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "0 * group by ({{ $.clusterLabel }}, program_id, namespace, program) (label_replace(label_replace(label_replace(label_replace(label_replace(\n  ALERTS{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", program_id!=\"\"}\n  or ALERTS{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", program_id=~\"kube-system/kube-.+\"}\n  or stalewatch_controller_status{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", program_id!=\"\", status=\"ok\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}},\n  \"namespace\", \"$1\", \"program_id\", \"([^/]*)/[^:]+|.*\"),\n  \"name\", \"$1$2\", \"program_id\", \"[^/]*/([^:]+)|(.*)\"),\n  \"name\", \"$1\", \"program\", \"(.+)\"),\n  \"program\", \"$1\", \"name\", \"(.+)\"),\n  \"program\", \"Stalewatch\", \"program_id\", \"self\"))",
+            "expr": "0 * group by ({{ $.clusterLabel }}, program_id, namespace, program) (label_replace(label_replace(label_replace(label_replace(label_replace(\n  ALERTS{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", program_id!=\"\"}\n  or ALERTS{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", program_id=~\"kube-system/kube-.+\"}\n  or stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", program_id!=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}\n  or stalewatch_controller_status{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", program_id=~\".+/.+\", status=\"ok\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}},\n  \"namespace\", \"$1\", \"program_id\", \"([^/]*)/[^:]+|.*\"),\n  \"name\", \"$1$2\", \"program_id\", \"[^/]*/([^:]+)|(.*)\"),\n  \"name\", \"$1\", \"program\", \"(.+)\"),\n  \"program\", \"$1\", \"name\", \"(.+)\"),\n  \"program\", \"Stalewatch\", \"program_id\", \"self\"))",
             "refId": "B",
             "instant": true,
             "format": "table",
@@ -1989,7 +1981,7 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"State"},
@@ -2415,15 +2407,11 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":95},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
-                },
-                {
-                  "matcher": {"id":"byName","options":"Namespace"},
-                  "properties": [{"id":"custom.width","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":110},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Controller"},
@@ -2440,7 +2428,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Interval"},
-                  "properties": [{"id":"custom.minWidth","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {"matcher":{"id":"byName","options":"Configured"},"properties":[{"id":"custom.width","value":95},{"id":"unit","value":"s"}]},
                 {
@@ -2459,6 +2447,7 @@ generated: {
                     {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]}},
                   ],
                 },
+                {"matcher":{"id":"byName","options":"namespace"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
@@ -2470,11 +2459,10 @@ generated: {
                 "id": "organize",
                 "options": {
                   "excludeByName": {"Time":true,"Value #E":true,"Value #F":true},
-                  "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"namespace":2,"controller":3,"interval":4,"Value #C":5,"Value #D":6,"Value":7,"Value #A":7,"Value #B":8,"Runs are late by":9},
+                  "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"controller":2,"interval":3,"Value #C":4,"Value #D":5,"Value":6,"Value #A":6,"Value #B":7,"Runs are late by":8},
                   "renameByName": {
                     "{{ $.clusterLabel }}": "Cluster",
                     "program": "Program",
-                    "namespace": "Namespace",
                     "controller": "Controller",
                     "interval": "Interval",
                     "Value #C": "Configured",
@@ -2607,7 +2595,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":96,"w":12,"h":9},
+            "gridPos": {"x":0,"y":96,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2634,7 +2622,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":96,"w":12,"h":9},
+            "gridPos": {"x":0,"y":105,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2686,7 +2674,7 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Queue"},
@@ -2715,7 +2703,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":106,"w":24,"h":8},
+            "gridPos": {"x":0,"y":115,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2782,7 +2770,7 @@ generated: {
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":105,"w":24,"h":1},
+        "gridPos": {"x":0,"y":114,"w":24,"h":1},
       },
     ],
   },
@@ -2923,11 +2911,11 @@ generated: {
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
-              "properties": [{"id":"custom.width","value":102},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.width","value":180},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Namespace"},
@@ -3157,11 +3145,11 @@ generated: {
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
-              "properties": [{"id":"custom.width","value":138},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.width","value":112},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Controller"},
@@ -3169,7 +3157,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Cause"},
-              "properties": [{"id":"custom.width","value":100},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":96},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Busy"},
@@ -3279,11 +3267,11 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":120},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.width","value":180},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
@@ -3387,7 +3375,7 @@ generated: {
               },
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":24,"w":12,"h":9},
+            "gridPos": {"x":0,"y":24,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3428,7 +3416,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":24,"w":12,"h":9},
+            "gridPos": {"x":0,"y":33,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3455,7 +3443,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":33,"w":24,"h":9},
+            "gridPos": {"x":0,"y":42,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3512,7 +3500,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":43,"w":12,"h":9},
+            "gridPos": {"x":0,"y":52,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3560,7 +3548,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No requests have failed, or no controller exports request counts","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":43,"w":12,"h":9},
+            "gridPos": {"x":12,"y":52,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3587,7 +3575,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No errors or retries, or Prometheus has no work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":52,"w":24,"h":9},
+            "gridPos": {"x":0,"y":61,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3616,7 +3604,7 @@ generated: {
           },
         ],
         "title": "What limits the workers?",
-        "gridPos": {"x":0,"y":42,"w":24,"h":1},
+        "gridPos": {"x":0,"y":51,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -3630,7 +3618,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Nothing was enqueued, or Prometheus has no work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":62,"w":24,"h":9},
+            "gridPos": {"x":0,"y":71,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3666,7 +3654,7 @@ generated: {
           },
         ],
         "title": "Do resyncs find anything?",
-        "gridPos": {"x":0,"y":61,"w":24,"h":1},
+        "gridPos": {"x":0,"y":70,"w":24,"h":1},
       },
     ],
   },

@@ -42,8 +42,8 @@ function optional(cells: Patterns): string {
 /** The columns, units and links of each row, whatever the state of the cluster. */
 const ROWS: Patterns = {
   ...each("(COUNT|no sidecar)( in red)?", COUNTS),
-  ...each("COUNT|none seen", ["Unfinished Jobs", "Succeeded in 1 hour"]),
-  [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", Namespaces: "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
+  ...each("COUNT( /hour)?|none seen", ["Unfinished", "Succeeded"]),
+  [WORST]: `${FINDING}${optional({ "Same reason": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
   [FINDINGS]: String.raw`${FINDING} | \4`,
   "Failed runs of frequent work": "WORD | WORD | TEXT | Share: SHARE | Failed: COUNT | Runs: COUNT",
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
@@ -103,7 +103,7 @@ function orders(busy: string, period: string): string {
 /** The whole text of each table and stat, and of some graphs. */
 const HEALTHY: Patterns = {
   ...each("0\n", COUNTS),
-  ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
+  ...each("COUNT( /hour)?\n", ["Unfinished", "Succeeded"]),
   [WORST]: "Healthy | .*\n",
   [FINDINGS]: "",
   "Failed runs of frequent work": "ROWS",
@@ -200,7 +200,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   },
   "stopped sidecar": {
     ...each("no sidecar\n", OF_JOBS),
-    ...each("(COUNT|none seen)\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
+    ...each("(COUNT|none seen)\n", ["Unfinished", "Succeeded"]),
     ...each("", [WORST, "CronJobs"]),
     "Silent clusters": "1 in red\n",
     [PROGRAMS]: among("Stalewatch | Sidecar down | .*"),
