@@ -205,11 +205,11 @@ spec:
               "namespace", "$1", "namespace", "(.+)")
             >= on (cluster) group_left () cluster:stalewatch_installed:timestamp
             unless on (cluster, check, cause) cause:stalewatch_explained:group
-        # The workloads whose trouble began before the installation.
+        # The workloads and the types of failing objects whose trouble began before the installation.
         - record: owner:stalewatch_internal_old:group
           expr: |-
             group by (cluster, namespace, owner_kind, owner_name, work_name, sidecar) (
-              last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
+              (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s]) or label_replace(last_over_time(stalewatch_object_alert_since_timestamp_seconds[150s]), "owner_name", "$1", "resource", "(.+)"))
               < on (cluster) group_left () cluster:stalewatch_installed:timestamp
             )
         # How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,
@@ -383,8 +383,8 @@ spec:
               (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q,
               caused_by="stale-lock"}))` (or $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a
               leader: {{ .Value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods
-        # Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that
-        # installing Stalewatch doesn't cause a flood of alerts.
+        # Fires if Jobs were stuck or had failed, or custom objects were failing, before Stalewatch was installed.
+        # They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.
         - alert: StalewatchOldFindings
           expr: |-
             count by (cluster, sidecar) (owner:stalewatch_internal_old:group)
@@ -394,16 +394,17 @@ spec:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Workloads and types with problems from before Stalewatch was
               installed: {{ $value }}{{ with printf `time() * owner:stalewatch_internal_old:group{cluster=%q}` (or
               $labels.cluster "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i
               }}, {{ end }}{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }}
               and more{{ end }}{{ end }}){{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
               UTC){{ end }}{{ end }}
             description: >-
-              They won't alert individually until a run has succeeded. Next: {{ with $labels.sidecar }}kubectl -n {{
-              reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with
-              $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
+              They won't alert individually until they have recovered. stalewatch controllers lists the failing objects.
+              Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch
+              -- {{ end }}stalewatch jobs{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" ""
+              . }}{{ end }}
     - name: stalewatch.skips
       rules:
         # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -611,6 +612,42 @@ spec:
               controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}
               --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match
               "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
+    - name: stalewatch.objects
+      rules:
+        # Fires if custom objects have been failing for an hour, according to their status. There is one alert per
+        # type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering
+        # fires instead.
+        - alert: StalewatchObjectsFailing
+          expr: |-
+            time() - (
+            max by (cluster, namespace, resource, kind, owners, severity, sidecar) (
+              label_replace(
+                (
+                  stalewatch_object_alert_since_timestamp_seconds
+                  or last_over_time(stalewatch_object_alert_since_timestamp_seconds[150s])
+                    unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+                ),
+                "namespace", "$1", "namespace", "(.*)")
+            )
+            >= on (cluster) group_left () cluster:stalewatch_installed:timestamp
+            )
+          for: 2m
+          keep_firing_for: 6m
+          labels:
+            severity: "{{ $labels.severity }}"
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.kind }} objects are failing{{ with
+              $labels.namespace }} in {{ . }}{{ end }}{{ with printf `time() * stalewatch_object_alert_info{cluster=%q,
+              namespace=~%q, resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*")
+              $labels.resource (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
+              .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }}
+              (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            description: >-
+              The newest of them began to fail {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar
+              }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch
+              controllers {{ $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar
+              }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
     - name: stalewatch.availability
       rules:
         # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the

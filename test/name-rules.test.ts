@@ -7,7 +7,7 @@ import * as names from "../src/controllers/process/names.ts";
 import { cronRunOf } from "../src/jobs/evaluation/single-pods.ts";
 import { scheduledMs } from "../src/cluster/objects/cronjob/cronjob-run.ts";
 import { indexOfPod } from "../src/cluster/objects/job/indexes.ts";
-import { isGuessedWorkload, namePatternOf } from "../src/cluster/objects/job/workload.ts";
+import { isGuessedWorkload, namePatternOf, workloadOf } from "../src/cluster/objects/job/workload.ts";
 import { mainContainerOf } from "../src/cluster/objects/pod/logs.ts";
 import { nextTimeIn, unhandledRequestIn } from "../src/cluster/profiles/conventions.ts";
 import * as lastRun from "../src/cluster/profiles/last-run.ts";
@@ -65,10 +65,11 @@ const RULES: readonly NameRule[] = [
   [namePatternOf, (name) => namePatternOf(job(name)) && !isGuessedWorkload(job(name)),
     ["import-20260915-1100", "import-20250915-1100"],
     [`import-${MINUTE * 60}`, "import-4915112345"]],
-  [namePatternOf, (name) => namePatternOf(job(name, ofHelm)), ["migrate-7", "migrate-users"], ["migrate-kqeua", "migrate-roles"]],
+  [namePatternOf, (name) => namePatternOf(job(name, ofHelm)), ["migrate-7", "migrate-orders"]],
   [isGuessedWorkload, (name) => isGuessedWorkload(job(name)),
-    ["backup-x7k2p", "backup-pgsql"],
+    ["backup-x7k2p", "backup-mysql"],
     ["a-3fa9c1d", "a-defaced"]],
+  [workloadOf, (name) => !workloadOf(job(name, ofHelm)).mayBeWord, ["backup-x7k2p", "backup-pgsql"], ["migrate-7", "migrate-users"]],
   [indexOfPod, (name) => indexOfPod(pod(name)), ["import-3-x7k2p", "import-v3-x7k2p"]],
   [mainContainerOf, isSidecar, ["vault-agent", "reagent"]],
   [isMirroredName, (name) => isMirroredName(name, "sql"), ["library-sql", "mysql"]],
@@ -117,6 +118,10 @@ const RULES: readonly NameRule[] = [
     ["NotRetryable", "NotDegraded"],
     ["Failed", "Failover"]],
   [meanings.isErrorType, meanings.isErrorType, ["ReconcileError", "ErrorBudgetMet"]],
+  [meanings.saysAbsent, meanings.saysAbsent, ["MonitorNotFound", "LookupFailedNotFound"]],
+  [meanings.saysOff, meanings.saysOff, ["NotConfigured", "Configured"], ["Stopped", "StoppedWithError"]],
+  [meanings.describesHealth, meanings.describesHealth, ["example.com/DatabaseReady", "ready.example.com/Scaled"], ["NodeHealthy", "NodeNotHealthy"]],
+  [meanings.isBadIfTrue, meanings.isBadIfTrue, ["NotReady", "NotReadyTolerated"]],
   [meanings.saysDone, meanings.saysDone, ["Ready", "NotReady"], ["Available", "Unavailable"]],
   [meanings.saysWorkerRuns, meanings.saysWorkerRuns, ["Processing=True", "ProcessingAllowed=True"]],
   [meanings.protectsFromDeletion, meanings.protectsFromDeletion,

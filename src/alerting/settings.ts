@@ -16,7 +16,7 @@ export interface MixinSettings {
 
 /** Matches the names of the metrics that only the sidecar has. A program exports the scope and the late writes of its own caches. */
 const SIDECAR_METRIC: RegExp =
-  /^stalewatch_(?:api_server|stuck|failed|running|finished|finding|silenced|check|installed|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series|scrape)_/;
+  /^stalewatch_(?:api_server|stuck|failed|running|finished|finding|object|silenced|check|installed|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series|scrape)_/;
 
 /** Adds the selectors of the settings to PromQL, and renames its labels `cluster` and `object_namespace` (the namespace of a Job). */
 export function adaptQuery(query: string, settings: MixinSettings): string {

@@ -1,7 +1,7 @@
 import { criticalAfter, warningAfter } from "../cluster/findings/index.ts";
 import type { CheckInfo } from "./definition.ts";
 
-// Only the docs and thresholds of two checks. They are about all objects of a controller together, so ../controllers/ evaluates them.
+// Only the docs and thresholds of three checks. They need all objects of a controller together, so ../controllers/ evaluates them.
 
 export const noAnswer: CheckInfo = {
   id: "no-answer",
@@ -14,7 +14,7 @@ export const noAnswer: CheckInfo = {
     "`status.observedGeneration`, the finalizers, the last run time or a similar field. A " +
     "profile can name these fields for a resource type. Without a profile, Stalewatch relies on common field " +
     "names. Other writes don't count, because they may come from a timer. (3) The controller's log, pod or " +
-    "RBAC role shows that the controller cannot work. (4) Three or more of its newest objects " +
+    "RBAC role shows that the controller cannot work. (4) Three or more of its newest objects, or most of its objects, " +
     "fail with the same message. Before a sidecar reports a waiting object, it reads the " +
     "object again, in case its own watch has missed the response.",
   healthyCase:
@@ -47,7 +47,7 @@ export const noAnswer: CheckInfo = {
     NoLeader: "the controller has no leader",
     NotRunning: "the controller has no ready pod",
     RequestRefused: "the API server is rejecting the controller's requests",
-    ObjectsFail: "all objects, or all new ones, fail with the same message",
+    ObjectsFail: "most objects, or all new ones, fail with the same message",
     CrashLoop: "the controller's container keeps crashing",
     ErrorInLog: "the controller's log keeps reporting failed watches, failed leader election, panics or throttling",
     WorkerHangs: "one reconcile has run for over an hour",
@@ -81,4 +81,24 @@ export const writeLoop: CheckInfo = {
     WriterFight: "several managers overwrite each other",
   },
   sources: ["https://github.com/redpanda-data/redpanda-operator/issues/1455"],
+};
+
+export const objectFailing: CheckInfo = {
+  id: "object-failing",
+  title: "Object is failing",
+  description: "A custom object's status reports an error, or says that the object isn't ready.",
+  detects:
+    "A condition, a phase or an error field shows a failure, [by the conventions](controllers.md#failing-objects) or by the type's profile.",
+  healthyCase:
+    "Work is in progress, the object is paused, switched off or being deleted, or its spec has changed since the failure. A run that has ended is listed, but doesn't count.",
+  explanation:
+    "The controller is running, but can't bring this object into its desired state. Many operators record that only in the status and try again, so their error metrics stay at zero.",
+  remedy: [
+    "Read the object's conditions and Events with `kubectl describe`.",
+    "Fix its spec, or whatever it refers to, such as a URL, a Secret or another object.",
+    "If the object is no longer needed, delete or pause it.",
+  ],
+  thresholds: warningAfter(60 * 60_000),
+  reasons: { Failing: "its status gives no reason. Otherwise, the reason is the one in its status" },
+  sources: ["https://github.com/strimzi/strimzi-kafka-operator/issues/3642"],
 };

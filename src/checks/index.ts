@@ -14,7 +14,7 @@
 export { podNotTerminating } from "./ending/pod-not-terminating.ts";
 export { jobNotCreated, rejectedJobName } from "./owners/job-not-created.ts";
 export { containerConfig } from "./starting/container-config.ts";
-export { noAnswer, writeLoop } from "./controller-checks.ts";
+export { noAnswer, objectFailing, writeLoop } from "./controller-checks.ts";
 export { crashLoop } from "./running/crash-loop.ts";
 export { type Check, type CheckInfo, renderCheckInfo, type CheckStage } from "./definition.ts";
 export { renamedCheck } from "./renamed-ids.ts";

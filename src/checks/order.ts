@@ -38,7 +38,7 @@ import { indexFailed } from "./running/index-failed.ts";
 import { jobRecreated } from "./running/job-recreated.ts";
 import { admissionDenied } from "./without-pods/admission-denied.ts";
 import { containerConfig } from "./starting/container-config.ts";
-import { noAnswer, writeLoop } from "./controller-checks.ts";
+import { noAnswer, objectFailing, writeLoop } from "./controller-checks.ts";
 import { crashLoop } from "./running/crash-loop.ts";
 import { cronJobSuspended } from "./cronjobs/cronjob-suspended.ts";
 import { deadlineIgnored } from "./running/deadline-ignored.ts";
@@ -294,6 +294,6 @@ export const checks: readonly CheckInfo[] = [...new Map(all.map((check) => [chec
 );
 
 /** `checks` and the two checks of controllers. Thresholds and silences can name each of them. */
-export const allChecks: readonly CheckInfo[] = [...checks, noAnswer, writeLoop].toSorted((a, b) =>
+export const allChecks: readonly CheckInfo[] = [...checks, noAnswer, objectFailing, writeLoop].toSorted((a, b) =>
   compareText(a.id, b.id),
 );

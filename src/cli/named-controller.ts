@@ -37,6 +37,8 @@ export function selectControllers(report: ControllersReport, name: string): Cont
   return {
     ...report,
     controllers,
+    failingObjects: report.failingObjects.filter(({ resource }) => types.has(resource)),
+    failingGroups: report.failingGroups.filter(({ resource }) => types.has(resource)),
     checked: report.checked.filter((type) => types.has(type)),
     unchecked: report.unchecked.filter(({ type }) => types.has(type)),
     notes: report.notes.filter(

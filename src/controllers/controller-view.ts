@@ -268,7 +268,7 @@ function countObjects(byType: readonly ControllerObjects[], { isSelected }: View
       if (object.state === "foreign" || !isSelected(object)) continue;
       counts.total += 1;
       if (waits.isPaused(object)) counts.paused += 1;
-      else if (object.state === "failing") counts.failing += 1;
+      else if (object.state === "failing" || object.fault) counts.failing += 1;
     }
   }
   return counts;

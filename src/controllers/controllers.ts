@@ -20,6 +20,8 @@ import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";
 import { checkedTypes, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
+import { failingFields } from "./failing/groups.ts";
+import { type JudgedObject, judgeFailingObjects } from "./failing/judge.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { failedWebhookOf } from "./problems/unreadable-type.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
@@ -90,6 +92,13 @@ export class Controllers {
     return wanted;
   }
 
+  /** Returns all failing objects, given the `views` of all controllers. */
+  failingObjects(views: readonly ControllerView[]): readonly JudgedObject[] {
+    const all = this.followed.all();
+    if (all.every(({ failures }) => failures.isEmpty)) return [];
+    return judgeFailingObjects(all, views, this.#buildContext({ limit: 0 }, []));
+  }
+
   programStates(): ProgramStates {
     return programStates(this.#source.leases().items, this.followed.workloads);
   }
@@ -144,6 +153,7 @@ export class Controllers {
     const withOwnChecks = [resources.jobs, resources.cronJobs].filter((type) => typeof count(type) === "number");
     return reportFrom(source, query, {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
+      ...failingFields(judgeFailingObjects(this.followed.all(), views, context), query.limit, context.now),
       checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
       unchecked,
       notes: [

@@ -1,6 +1,7 @@
 // Defines the Prometheus metrics about controllers. publish.ts sets the gauges, and delays/ fills the histograms.
 import type { MetricDefinition } from "../library/base/index.ts";
 import { noAnswer, writeLoop } from "../checks/index.ts";
+import { failingMetrics } from "./failing/metrics.ts";
 import { CONTROLLER_CAUSES, CONTROLLER_STATUSES } from "./report.ts";
 
 const buckets = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600];
@@ -135,4 +136,5 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   removedInfo,
   responseSeconds,
   runLatenessSeconds,
+  ...failingMetrics,
 ];

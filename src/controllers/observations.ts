@@ -2,7 +2,7 @@
 //
 // For example, all of a workflow's pods finished ten minutes ago, but its status hasn't been written since. The
 // controller may have missed the events. A user's mistake can look the same, so we mention it and raise no alert.
-import { controllerOf, type DeepReadonly, isFinishedPod, isOfKubernetes, type Pod } from "../library/kube/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedPod, type Pod } from "../library/kube/index.ts";
 import { endOf } from "../cluster/objects/index.ts";
 import type { Digest } from "../cluster/profiles/index.ts";
 import type { ControllerView, StatusAndWhy } from "./report.ts";
@@ -13,8 +13,6 @@ import type { ControllerObjects, QueryContext } from "./row.ts";
 const UNFINISHED_MS = 5 * 60_000;
 /** An object whose status is older than this is probably a leftover, and isn't worth listing pods for. */
 const RECENT_MS = 3 * 3_600_000;
-/** A failure this old is only an observation, not a finding, because it may simply be a run that ended badly. */
-const OLD_FAILURE_MS = 24 * 3_600_000;
 const MAX_NAMESPACES = 3;
 const SHOWN_OWNERS = 3;
 
@@ -33,28 +31,9 @@ export function withObservations<S extends StatusAndWhy>(
     const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
     return describeUnfinishedOwners(kind, objects, context) ?? [];
   });
-  // The `known` observations already quote the failing objects.
-  const failureNotes = known.length > 0 ? [] : byType.flatMap((objects) => describeOldFailures(objects, context) ?? []);
-  const observations = [...known, ...ownerNotes, ...failureNotes];
+  const observations = [...known, ...ownerNotes];
   const [why] = observations;
   return why === undefined ? calm : { ...calm, why, observations };
-}
-
-/** Mentions the objects that have been failed for days, which would otherwise make their controller look idle. */
-function describeOldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryContext): string | undefined {
-  const { group, kind } = waits.type;
-  if (isOfKubernetes(group)) return undefined;
-  const failed = [...waits.objects()]
-    .filter((object) => isSelected(object) && now - (object.failedAt ?? now) >= OLD_FAILURE_MS)
-    .toSorted((a, b) => (b.failedAt ?? 0) - (a.failedAt ?? 0));
-  const [newest] = failed;
-  if (!newest) return undefined;
-  const days = Math.floor((now - (newest.failedAt ?? now)) / OLD_FAILURE_MS);
-  const which =
-    failed.length > 1
-      ? `${objectText(kind, newest)} and ${failed.length - 1} more have`
-      : `${objectText(kind, newest)} has`;
-  return `${which} been in a failed state for at least ${days > 1 ? `${days} days` : "a day"}`;
 }
 
 /**

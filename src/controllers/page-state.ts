@@ -1,7 +1,16 @@
 import { omitUndefined, pluralize } from "../library/base/index.ts";
 import { WHY_NO_LOG } from "../cluster/findings/index.ts";
 import type { ServerLag } from "../cluster/sources/index.ts";
-import { type ControllersReport, type ControllerView, hasProblem, isInDoubt } from "./report.ts";
+import {
+  type ControllersReport,
+  type ControllerView,
+  type FailingGroupView,
+  type FailingObjectView,
+  groupKeyOf,
+  hasProblem,
+  isInDoubt,
+  needsRepair,
+} from "./report.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
@@ -10,12 +19,19 @@ export interface ControllersState {
   readonly controllers: {
     /** Worst first. */
     readonly listed: readonly PageController[];
+    readonly failing: readonly PageFailingGroup[];
     /** What is incomplete, unless a controller's own `why` says it. */
     readonly notes: readonly string[];
     readonly coverage: TypeCoverage;
     /** The API server's watch cache is behind etcd, or has only just caught up. Then no controller is checked. */
     readonly isServerLate: boolean;
   };
+}
+
+export interface PageFailingGroup extends FailingGroupView {
+  readonly id: string;
+  readonly needsRepair: boolean;
+  readonly objects: readonly Pick<FailingObjectView, "namespace" | "name" | "since" | "message" | "next">[];
 }
 
 export interface PageController extends Pick<
@@ -47,6 +63,7 @@ export interface PageController extends Pick<
 export function controllersState(report: ControllersReport, serverLag: ServerLag): ControllersState {
   const isServerLate = serverLag.problem !== undefined;
   const { controllers, notes, unread, outage, checked, unchecked } = report;
+  const failing = pageFailingGroups(report);
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
@@ -54,7 +71,7 @@ export function controllersState(report: ControllersReport, serverLag: ServerLag
     const listed = controllers.map((view) =>
       pageController(view.status === "unknown" ? { ...view, why: "" } : view, unchecked),
     );
-    return { controllers: { listed, notes, coverage, isServerLate } };
+    return { controllers: { listed, failing, notes, coverage, isServerLate } };
   }
   const coverage = typeCoverage(report);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
@@ -62,11 +79,27 @@ export function controllersState(report: ControllersReport, serverLag: ServerLag
   return {
     controllers: {
       listed: controllers.map((view) => pageController(view, unchecked)),
+      failing,
       notes: [...others, ...notes, ...unreadLogs(controllers)],
       coverage,
       isServerLate,
     },
   };
+}
+
+function pageFailingGroups({ failingGroups, failingObjects }: ControllersReport): readonly PageFailingGroup[] {
+  const byGroup = Map.groupBy(failingObjects, groupKeyOf);
+  return failingGroups.map((group) => {
+    const id = groupKeyOf(group);
+    const objects = (byGroup.get(id) ?? []).map(({ namespace, name, since, message, next }) => ({
+      namespace,
+      name,
+      since,
+      message,
+      next,
+    }));
+    return { ...group, id, needsRepair: needsRepair(group), objects };
+  });
 }
 
 /** Returns notes on logs that could not be read, except by the user's choice or for a reason that ends with the next list of pods. */

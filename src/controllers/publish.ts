@@ -23,6 +23,7 @@ export function publishControllers(
   meter: Meter,
   read: () => readonly ControllerView[],
   readPrograms: () => ProgramStates,
+  publishFailing: (views: readonly ControllerView[]) => void,
 ): () => void {
   let views: readonly ControllerView[] = [];
   let programs: ProgramStates = { leases: [], removed: [] };
@@ -39,6 +40,7 @@ export function publishControllers(
     try {
       views = read();
       programs = readPrograms();
+      publishFailing(views);
     } catch (error) {
       // Keep the findings, because nothing shows that they ended. Nothing shows that the rest are healthy either.
       views = views.map((view) => (view.finding ? view : { ...view, status: "unknown" }));

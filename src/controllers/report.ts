@@ -1,4 +1,4 @@
-import type { ContainerLog, FindingCore, NoLog } from "../cluster/findings/index.ts";
+import type { ContainerLog, FindingCore, NextStep, NoLog, Severity } from "../cluster/findings/index.ts";
 import type { ObjectName } from "../cluster/findings/page/index.ts";
 import type { Wait } from "../cluster/profiles/index.ts";
 import type { ReportBase, Unchecked } from "../cluster/sources/index.ts";
@@ -7,6 +7,10 @@ import type { ReportBase, Unchecked } from "../cluster/sources/index.ts";
 export interface ControllersReport extends ReportBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
+  /** The custom objects whose status reports a failure, the most urgent and then the oldest first. `?limit=` limits the list. */
+  readonly failingObjects: readonly FailingObjectView[];
+  /** Counts all of those by type, reason and state, in the same order. */
+  readonly failingGroups: readonly FailingGroupView[];
   /** The types that were checked, such as `deployments.apps`, including those without objects. Sorted. */
   readonly checked: readonly string[];
   /** The other types, except those in `unread`. Sorted. */
@@ -106,6 +110,45 @@ export interface WaitingObjectView extends ObjectName {
   /** The true age is between these bounds. */
   readonly ageSeconds: number | null;
   readonly ageUpperBoundSeconds: number | null;
+}
+
+export interface FailingObjectView extends ObjectName {
+  /** Its type, such as `kustomizations.kustomize.toolkit.fluxcd.io`. */
+  readonly resource: string;
+  readonly controller: string;
+  /** One word from its status, such as `ArtifactFailed`. */
+  readonly reason: string;
+  /** From its status, masked and shortened. May be empty. */
+  readonly message: string;
+  /**
+   * A severity: it has reached a threshold. `pending`: it hasn't yet. `finished`: it's a run that has ended, and needs no attention.
+   * `unknown`: its conditions or the time of its failure can't be read.
+   */
+  readonly state: Severity | "pending" | "finished" | "unknown";
+  /** The latest time at which the failure can have begun. */
+  readonly since: string | null;
+  readonly ageSeconds: number | null;
+  readonly silencedUntil?: string;
+  /** Most of its controller's objects fail the same way, so the controller's finding alerts for it. */
+  readonly isOperatorProblem?: boolean;
+  readonly next: readonly NextStep[];
+}
+
+export interface FailingGroupView extends Pick<
+  FailingObjectView,
+  "kind" | "resource" | "reason" | "state" | "silencedUntil" | "isOperatorProblem"
+> {
+  readonly count: number;
+}
+
+/** Whether failing objects count as a problem. */
+export function needsRepair({ state, silencedUntil }: Pick<FailingGroupView, "state" | "silencedUntil">): boolean {
+  return (state === "critical" || state === "warning") && silencedUntil === undefined;
+}
+
+/** Returns the same text for a group and for each of its objects. */
+export function groupKeyOf(one: Omit<FailingGroupView, "count" | "kind">): string {
+  return [one.resource, one.reason, one.state, one.silencedUntil !== undefined, one.isOperatorProblem].join(" ");
 }
 
 export interface LoopView extends ObjectName {

@@ -14,6 +14,7 @@ import type {
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import type { ControllerProcess, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
+import type { ObjectFailures } from "./failing/object-failures.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
 
@@ -23,6 +24,7 @@ export interface ControllerObjects {
   readonly controller: string;
   readonly waits: Waits;
   readonly loops: WriteLoops;
+  readonly failures: ObjectFailures;
   /** The name of its row. Without a profile, it follows from what writes the status. */
   row: string;
 }

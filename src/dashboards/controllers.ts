@@ -1,4 +1,5 @@
 import { NAMES } from "../alerting/index.ts";
+import { failingObjects } from "./failing-objects.ts";
 import { responseTimes } from "./response-times.ts";
 import { libraryMetrics, queueWait } from "./overview.ts";
 import {
@@ -74,6 +75,7 @@ export const controllersDashboard: DashboardSpec = {
   filtersPods: true,
   firstScreen: [programTable, ...libraryMetrics, lag, queueWait],
   rows: {
+    "Which objects are failing?": [needsSidecar(failingObjects)],
     "Which cache is stale, and why?": [
       ...[cacheVersions, skippedReconciles].map((graph) => ({ ...graph, width: 12 })),
       { ...requeues, width: 24 },

@@ -25,3 +25,5 @@ export { alertInfo, alertSinceWith, findingLabelsWith, jobsMetrics } from "./met
 export { isMissing } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
 export { lastPodIn } from "./last-events.ts";
+export type { SavedState } from "./state/format.ts";
+export type { StateOwner } from "./state/saved-states.ts";

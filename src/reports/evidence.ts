@@ -4,7 +4,7 @@
 // whose question is wider than the report, such as a user who may read only one namespace, adds that gap to `unread`.
 import { type Evidence, oneLine, pluralize } from "../library/base/index.ts";
 import { resources } from "../library/kube/index.ts";
-import { type ControllersReport, hasProblem, isInDoubt } from "../controllers/index.ts";
+import { type ControllersReport, hasProblem, isInDoubt, needsRepair } from "../controllers/index.ts";
 import { changesExitCode } from "../cluster/findings/index.ts";
 import { pluralOf, type ReportBase } from "../cluster/sources/index.ts";
 import { type CronJobsReport, isFailing } from "../jobs/cronjobs/index.ts";
@@ -48,13 +48,18 @@ export function cronJobsEvidence(report: CronJobsReport): Evidence {
 }
 
 export function controllersEvidence(report: ControllersReport): Evidence {
-  const { controllers, selector, unchecked } = report;
+  const { controllers, failingGroups, selector, unchecked } = report;
   const unknown = controllers.filter((row) => isInDoubt(row, unchecked));
   return {
-    hasProblem: controllers.some(hasProblem),
+    hasProblem: controllers.some(hasProblem) || failingGroups.some(needsRepair),
     unknowns: [
       ...gapsIn(report),
       ...(report.outage ? [] : unknown.map(({ name, why }) => oneLine(`controller ${name}: ${why}`))),
+      ...failingGroups
+        .filter(({ state, silencedUntil }) => state === "unknown" && silencedUntil === undefined)
+        .map(({ kind, count }) =>
+          oneLine(`the status of ${pluralize(count, `${kind} object`)} has no readable conditions or times`),
+        ),
       ...(selector !== undefined && controllers.length === 0 ? ["no object matches the selector"] : []),
     ],
   };

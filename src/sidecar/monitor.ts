@@ -11,7 +11,7 @@ import { resources } from "../library/kube/index.ts";
 import { libraryMetrics } from "../library/telemetry/index.ts";
 import { masked } from "../formats/mask/index.ts";
 import { type Feature, Features } from "../reports/index.ts";
-import { controllerMetrics, publishControllers } from "../controllers/index.ts";
+import { controllerMetrics, FailingSeries, type FollowedObjects, publishControllers } from "../controllers/index.ts";
 import { cronJobMetrics } from "../jobs/cronjobs/index.ts";
 import type { Finding } from "../cluster/findings/index.ts";
 import { jobsMetrics, LiveEvaluation, publishJobActivity } from "../jobs/index.ts";
@@ -20,6 +20,7 @@ import { FollowedLogs, KeptLogs } from "../cluster/logs/index.ts";
 import { type SourceTask, type Unread, WatchedSource } from "../cluster/sources/index.ts";
 import { targetMetrics } from "../lag/targets/index.ts";
 import { CacheReport } from "./caches.ts";
+import { FailureStarts } from "./failure-starts.ts";
 import { sidecarInfo } from "./location-metric.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { apiServerUnreachable } from "./outage-metric.ts";
@@ -77,7 +78,12 @@ export class ClusterMonitor {
     const logLineOf = options.alertLogLine
       ? (finding: Finding): string | undefined => this.#causeInLog(finding)
       : undefined;
-    const evaluation = (this.#evaluation = new LiveEvaluation(source, { ...options, logLineOf }, env));
+    const starts = new FailureStarts();
+    const evaluation = (this.#evaluation = new LiveEvaluation(
+      source,
+      { ...options, logLineOf, alsoSaves: starts },
+      env,
+    ));
     env.meter.onCollect(() => evaluation.catchUp(MAX_HELD_AT_SCRAPE), "held_events");
     if (only === undefined) publishJobActivity(source, env);
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
@@ -89,13 +95,18 @@ export class ClusterMonitor {
     ));
     this.caches = new CacheReport(source, evaluation, features, env);
     const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
-    if (only !== "cronJobs") features.useControllers();
+    if (only !== "cronJobs") starts.follow(features.useControllers().followed);
+    const { maxSeries, ownerLabels = [], location } = options;
+    const namespaceLabels: FollowedObjects["namespaceLabels"] = () =>
+      features.useControllers().followed.namespaceLabels();
+    const failing = new FailingSeries({ meter: env.meter, maxSeries, ownerLabels, namespaceLabels, location });
     const publish: SourceTask["run"] = ({ signal }) =>
       whenAborted(signal).then(
         publishControllers(
           env.meter,
           () => features.controllers({ limit: 1 }).controllers,
           () => features.useControllers().programStates(),
+          (views) => failing.publish(features.useControllers().failingObjects(views)),
         ),
       );
     this.logs = options.keepLogs || options.alertLogLine ? this.#keepLogs(env) : undefined;

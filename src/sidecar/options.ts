@@ -11,7 +11,7 @@ export interface MonitorOptions
       WatchedOptions,
       keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsDiscoveredTypes"
     >,
-    Omit<LiveOptions, "logLineOf">,
+    Omit<LiveOptions, "logLineOf" | "alsoSaves">,
     FeatureOptions {
   readonly lagBudgetMs?: number;
   readonly targetIntervalMs?: number;

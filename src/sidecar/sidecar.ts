@@ -4,6 +4,7 @@ import { runProcess, type Workload } from "../library/process/index.ts";
 import type { ListenerUrls, MetricsSecurity } from "../library/server/index.ts";
 import { PrometheusMeter } from "../library/telemetry/index.ts";
 import { exportedLabelName } from "../cluster/findings/index.ts";
+import { routedFailingMetrics } from "../controllers/index.ts";
 import { alertSinceWith } from "../jobs/index.ts";
 import { publishLocation } from "./location-metric.ts";
 import { catalog, ClusterMonitor } from "./monitor.ts";
@@ -46,9 +47,10 @@ export class Sidecar {
     const { env = {}, maxSeries = defaults.maxSeries, version } = options;
     this.#options = options;
     this.#program = program;
-    // The first definition of a metric counts, and this one has the labels that the user has chosen.
+    // The first definition of a metric counts, and these have the labels that the user has chosen.
     const alertSince = alertSinceWith(options.ownerLabels?.map(exportedLabelName) ?? []);
-    this.#meter = new PrometheusMeter({ catalog: [alertSince, ...catalog], version, maxSeries, ...env });
+    const routed = [alertSince, ...routedFailingMetrics(options.ownerLabels ?? [])];
+    this.#meter = new PrometheusMeter({ catalog: [...routed, ...catalog], version, maxSeries, ...env });
     this.#urls.promise.catch(() => {}); // `run` rejects too
   }
 

@@ -45,21 +45,3 @@ describe("an owner whose pods have ended", () => {
     expect(await observed(...items)).toBeUndefined();
   });
 });
-
-const failed = (name: string, age: string, more = {}) =>
-  widget(name, { created: "9d", written: age, status: { phase: "Failed", ...more } });
-
-describe("objects in a failed state", () => {
-  it("are mentioned after a day, without a finding", async () => {
-    expect(await observed(failed("a", "5d"), failed("b", "3d"))).toEqual([
-      "Widget shop/b and 1 more have been in a failed state for at least 3 days",
-    ]);
-  });
-
-  it.each([
-    ["the failure is recent", failed("a", "2h")],
-    ["the object is a run that has ended", failed("a", "3d", { completionTime: ago("3d") })],
-  ])("are not mentioned if %s", async (_, object) => {
-    expect(await observed(object)).toBeUndefined();
-  });
-});

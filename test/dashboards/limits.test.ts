@@ -154,7 +154,7 @@ describe("the first screen of Controllers", () => {
 
   it("has words for every alert about a program, and derives no name from a pod's", () => {
     const table = JSON.stringify(panels.find(({ title }) => title === TABLE));
-    const others = /Job(Stuck|Failed|Owner)|OldFindings|SeriesDropped/;
+    const others = /Job(Stuck|Failed|Owner)|ObjectsFailing|OldFindings|SeriesDropped/;
     expect(
       alerts.map(({ name }) => name).filter((name) => !others.test(name) && !table.includes(`critical:${name}"`)),
     ).toEqual([]);

@@ -137,13 +137,16 @@ function finding(workload: string, severity: string, message: string): Series[] 
 const exported = (name: string): Series => steady("stalewatch_program_info", { program: name }, 1);
 
 describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, () => {
-  it.each(cases.filter(({ alert: name }) => !/Job|OldFindings|SeriesDropped/.test(name)))("shows $alert", (one) => {
-    const [first] = rows(seriesOf(one), { rules: allRules, minute: one.minutes[0], colored: "Status" });
-    expect(first).toMatchObject({
-      Program: expect.any(String),
-      Status: expect.stringMatching(/^[^:]+ \((red|orange)\)$/),
-    });
-  });
+  it.each(cases.filter(({ alert: name }) => !/Job|ObjectsFailing|OldFindings|SeriesDropped/.test(name)))(
+    "shows $alert",
+    (one) => {
+      const [first] = rows(seriesOf(one), { rules: allRules, minute: one.minutes[0], colored: "Status" });
+      expect(first).toMatchObject({
+        Program: expect.any(String),
+        Status: expect.stringMatching(/^[^:]+ \((red|orange)\)$/),
+      });
+    },
+  );
 
   it("shows the numbers of a program without an alert, and claims nothing about it", () => {
     const restarted = { ...steady("process_start_time_seconds", {}, 0), samples: "0x10 660x9" };

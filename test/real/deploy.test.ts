@@ -24,6 +24,8 @@ const COLLECTIONS: Readonly<Record<string, string>> = {
   NetworkPolicy: `/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`,
   Service: `/api/v1/namespaces/${NAMESPACE}/services`,
   Deployment: `/apis/apps/v1/namespaces/${NAMESPACE}/deployments`,
+  Role: `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}/roles`,
+  RoleBinding: `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}/rolebindings`,
   ClusterRole: "/apis/rbac.authorization.k8s.io/v1/clusterroles",
   ClusterRoleBinding: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
 };

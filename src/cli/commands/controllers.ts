@@ -52,7 +52,7 @@ export const command: Command<ControllersSettings> = {
     ...watchFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a controller's status is warning or critical. Otherwise exit with 1 if the result " +
+      "exit with 10 if a controller's status is warning or critical, or an object has been failing for an hour. Otherwise exit with 1 if the result " +
         "is incomplete, for example because a resource type could not be read",
     ),
     ...logsFlags,

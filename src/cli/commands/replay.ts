@@ -2,6 +2,7 @@ import { StalewatchError, systemClock } from "../../library/base/index.ts";
 import type { CacheView } from "../../library/status/index.ts";
 import { targetCacheView } from "../../lag/targets/index.ts";
 import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayReport } from "../../reports/index.ts";
+import { renderFailingObjects } from "../tables/failing-objects.ts";
 import { withShownName } from "../../controllers/index.ts";
 import { dumpName } from "../../cluster/sources/index.ts";
 import type { Command } from "./definition.ts";
@@ -78,9 +79,16 @@ function render({ transitions, final, caches, unread, controllers }: Result, ter
     ...(final.length > 0 ? [`Findings at the end:\n${renderFindings(final, terminal)}`] : []),
     ...(caches.length > 0 ? [`Caches at the end:\n${renderLag({ caches, delays: [] }, terminal)}`] : []),
   ];
-  if (controllers.transitions.length === 0) return parts.join("\n");
+  const failing = renderFailingObjects(controllers.final, 5);
+  if (controllers.transitions.length + failing.length === 0) return parts.join("\n");
+  const ofControllers = [
+    ...(controllers.transitions.length > 0
+      ? [`Controllers:\n${renderControllerChanges(controllers.transitions)}`]
+      : []),
+    ...(failing.length > 0 ? [`Failing objects at the end:\n${failing.join("\n")}`] : []),
+  ];
   // Without its heading, "No findings." would seem to cover the controllers.
-  return `Jobs:\n${[...parts, `Controllers:\n${renderControllerChanges(controllers.transitions)}`].join("\n")}`;
+  return `Jobs:\n${[...parts, ...ofControllers].join("\n")}`;
 }
 
 function renderControllerChanges(transitions: ReplayReport["controllers"]["transitions"]): string {

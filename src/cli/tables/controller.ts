@@ -7,7 +7,9 @@ import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAgo, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
-import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
+import { controllersListing, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
+import { duration } from "./controller-texts.ts";
+import { renderFailingObjects, summarizeFailing } from "./failing-objects.ts";
 import { stepLines } from "./job.ts";
 
 /** How many waiting objects, and how many write loops, are listed for each controller. */
@@ -32,7 +34,8 @@ export function controllerListing(
     ...(unread.length > 0 ? [notRead(unread).trimStart()] : []),
   ].map(oneLine);
   const states = controllers.map((one) => oneLine(`Controller ${one.name}: ${statusOf(one)}.`));
-  const summary = `${[...states, ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
+  const failing = summarizeFailing(report);
+  const summary = `${[...states, ...(failing ? [`${failing}.`] : []), ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
   const listing = controllersListing(report, view, terminal);
   const page = (): string => {
     // The table says enough about the controllers that are fine.
@@ -52,9 +55,20 @@ export function controllerListing(
     const described = joinStopped(notable).map((one) =>
       describe(one, controllers.includes(one), Date.parse(report.at), terminal),
     );
-    return [...table, ...described, ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : [])].join("\n") || summary;
+    return (
+      [
+        ...table,
+        ...described,
+        ...renderFailingObjects(report, SHOWN),
+        ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : []),
+      ].join("\n") || summary
+    );
   };
-  const version = JSON.stringify([gaps, controllers.map(({ evidence, waiting }) => [evidence, waiting])]);
+  const version = JSON.stringify([
+    gaps,
+    report.failingGroups,
+    controllers.map(({ evidence, waiting }) => [evidence, waiting]),
+  ]);
   return { ...listing, summary, version, page };
 }
 

@@ -2,10 +2,11 @@
 //
 // In a cluster with 60 controllers, two broken ones would get lost, so a long table leaves out the healthy rows unless
 // the user asks for -o wide. The summary never says that all is well if something unreadable may hide a problem.
-import type { NextStep } from "../../cluster/findings/index.ts";
-import { aligned, stepLines } from "./job.ts";
+import { duration, nextLines } from "./controller-texts.ts";
+import { renderFailingObjects, summarizeFailing } from "./failing-objects.ts";
+import { aligned } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
-import { formatDuration, oneLine, pluralize, conclusionOf } from "../../library/base/index.ts";
+import { oneLine, pluralize, conclusionOf } from "../../library/base/index.ts";
 import {
   type ControllersReport,
   type ControllerView,
@@ -57,10 +58,11 @@ export function controllersListing(
     const omitted = known.filter((controller) => !shown.includes(controller));
     const statuses = [...new Set(omitted.map(statusOf))].join(" or ");
     const more = `and ${omitted.length} more that ${omitted.length === 1 ? "is" : "are"} ${statuses}: use -o wide\n`;
-    const isCalm = known.length > 0 && !controllers.some(hasProblem);
+    const isCalm = known.length > 0 && !controllers.some(hasProblem) && !summarizeFailing(report);
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
       ...renderDetails(controllers),
+      ...renderFailingObjects(report, SHOWN),
       ...(isWide ? typeCoverage(report).lists.map(renderTypes) : []),
       isCalm ? UNLISTED + summary : summary,
     ].join("\n");
@@ -129,12 +131,6 @@ function renderDetails(controllers: readonly ControllerView[]): readonly string[
   );
 }
 
-/** Only several steps get numbers. */
-function nextLines(steps: readonly NextStep[]): readonly string[] {
-  if (steps.length > 1) return ["Next:", ...stepLines(steps).map((line) => `  ${line}`)];
-  return steps.flatMap(({ text, command }) => [`Next: ${text}`, ...(command === undefined ? [] : [`  ${command}`])]);
-}
-
 export function logOf({ workload, log }: ControllerView): string {
   return workload && log ? renderLog({ object: workload, log }) : "";
 }
@@ -200,11 +196,6 @@ function sourceOf({ ageSeconds, sinceSource }: WaitingObject): string {
   return ageSeconds === null ? "" : sinceSource;
 }
 
-export function duration(seconds: number): string {
-  if (seconds >= 1) return formatDuration(seconds * 1_000);
-  return seconds > 0 && seconds < 0.1 ? "<0.1s" : `${Number(seconds.toFixed(1))}s`;
-}
-
 function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {
   const rows = entries.flatMap(([name, text]) => wrapped(text).map((line, index) => [index === 0 ? name : "", line]));
   const lines = aligned(rows, "  ");
@@ -240,8 +231,12 @@ function chooseVerdict(report: ControllersReport): string {
   const { controllers } = report;
   const conclusion = conclusionOf(controllersEvidence(report));
   const { length: problems } = controllers.filter(hasProblem);
-  if (conclusion === "problem")
-    return `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;
+  const failing = summarizeFailing(report);
+  if (problems > 0) {
+    const troubled = `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;
+    return failing ? `${failing}, and ${troubled}` : troubled;
+  }
+  if (failing) return `${failing}. Controllers`;
   if (conclusion === "unknown") return "Cannot determine whether all controllers are responding";
   // A namespace may be misspelled.
   if (controllers.every(({ status, objects }) => status === "idle" && objects.total === 0))

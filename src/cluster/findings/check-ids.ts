@@ -29,6 +29,7 @@ export type CheckId =
   | "no-pods"
   | "no-progress"
   | "no-success"
+  | "object-failing"
   | "orphan-finalizer"
   | "owner-deletion-blocked"
   | "owner-status"

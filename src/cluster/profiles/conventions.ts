@@ -1,12 +1,22 @@
-import { isRecord, type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
-import { shortened } from "../findings/index.ts";
+import { isRecord, type Json, recordsIn } from "../../library/base/index.ts";
 import { scalarText, timestampMs } from "../expressions/index.ts";
+import {
+  AT_WORK,
+  conditionsIn,
+  isError,
+  isUnhealthy,
+  mapIn,
+  MAX_NAME_LENGTH,
+  nameOfCondition,
+  type ParsedCondition,
+  phaseIn,
+} from "./conditions.ts";
 import type { Digest, ReportedError } from "./digest.ts";
-import { failureMessage, quotable } from "./failure-message.ts";
+import { quotable } from "./failure-message.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
-// Reads an object of an unknown type by the conventions that most operators follow: is it reconciled, paused, failing
-// or in progress?
+// Reads an object of an unknown type by the conventions that most operators follow: is it reconciled, paused or in
+// progress? faults.ts decides whether it's failing.
 //
 // Suppose that a Widget has generation 5, `status.observedGeneration: 4` and `spec.suspend: true`. We know nothing
 // about Widgets, but can still tell that the change is unhandled, and that this is intended. These are guesses from
@@ -86,28 +96,6 @@ function isPauseCondition(condition: ParsedCondition): boolean {
     : condition.status === "True" && saysPaused(condition.type);
 }
 
-/** Condition types for which False means that something is wrong. */
-const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded)$/;
-/** Condition types, reasons and phases that mean work in progress. */
-const AT_WORK =
-  /^(?:in.?progress|pending|(?:apply|creat|delet|deploy|initiali[sz]|install|issu|process|progress|provision|reconcil|restor|start|sync|terminat|updat|upgrad)ing)$/i;
-
-/** Whether the controller reports that it cannot bring the object into the desired state. */
-export function isFailing(json: Json): boolean {
-  const conditions = conditionsIn(json);
-  if (mentionsError(phaseIn(json)) || conditions.some(isError)) return true;
-  return conditions.some(isUnhealthy) && workIn(json) === undefined;
-}
-
-function isError(condition: ParsedCondition): boolean {
-  if (isUnhealthy(condition)) return mentionsError(condition.reason);
-  return condition.status === "True" && isErrorType(condition.type);
-}
-
-function isUnhealthy({ type, status }: ParsedCondition): boolean {
-  return status === "False" && HEALTH.test(type);
-}
-
 /** Names the work that the controller says it is doing, such as `Reconciling=True`. `at` is when that began, if the object says so. */
 export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs"> | undefined {
   const conditions = conditionsIn(json);
@@ -133,79 +121,11 @@ export function obstacleIn(json: Json): string | undefined {
   return found && nameOfCondition(found);
 }
 
-function nameOfCondition({ type, status, reason }: ParsedCondition): string {
-  return shortened(`${type}=${status}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
-}
-
 /** The first condition with an error and a time. Its type may have any name, such as `poolsValid`. */
 export function reportedErrorIn(json: Json): ReportedError | undefined {
   const found = conditionsIn(json).find((one) => one.at && (isError(one) || hasErrorReason(one)));
   if (!found?.at) return undefined;
   return structuredClone({ condition: nameOfCondition(found), message: quotable(found.message), at: found.at });
-}
-
-/**
- * Matches parts of a message that sound like an error but aren't, such as `error-pages`, `shop/retry`, `0 failed` or
- * `errors: 0`.
- */
-const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
-
-/**
- * Returns the message that explains why an object is failing, and when the failure began. If no condition has a time,
- * we use the last status write.
- */
-export function failureIn(
-  json: Json,
-  digest: Digest,
-): Pick<Digest, "failure" | "failureHashes" | "failedAt" | "mayHaveEnded"> {
-  const conditions = conditionsIn(json);
-  const condition = conditions.find(isError) ?? conditions.find(isUnhealthy);
-  const { message, error, reason, phase, state, status } = mapIn(json, "status");
-  const texts = [
-    condition?.message,
-    message,
-    error,
-    reason,
-    condition && nameOfCondition(condition),
-    phase,
-    state,
-    status,
-  ];
-  const { text: failure, hashes } = failureMessage(texts.map(scalarText).find(Boolean) ?? "", digest);
-  if (!failure) return {};
-  const hasError =
-    conditions.some(isError) || mentionsError(phaseIn(json)) || mentionsError(failure.replaceAll(NAME_OR_ZERO, " "));
-  const failedAt = hasError && !isFinishedIn(json) ? condition?.at || digest.statusWrite?.at : undefined;
-  const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
-  return omitUndefined({ failure, failureHashes: hashes, failedAt, mayHaveEnded });
-}
-
-const ENDED = /^(?:Succeeded|Completed?|Finished)$/;
-const END_TIMES: readonly string[] = ["completionTime", "completionTimestamp", "finishedAt", "stoppedAt", "endTime"];
-
-/** Whether an object that runs once says that it has succeeded or failed for good, in its phase, a condition or the time of its end. */
-export function isFinishedIn(json: Json): boolean {
-  const status = mapIn(json, "status");
-  if (END_TIMES.some((field) => (timestampMs(status[field]) ?? 0) > 0)) return true;
-  if (scalarText(status["terminalState"]) || ENDED.test(phaseIn(json))) return true;
-  return conditionsIn(json).some((condition) => condition.status === "True" && ENDED.test(condition.type));
-}
-
-/**
- * Whether the failure may be final. `Failed` is the end for a backup or a migration, but a database may show it while
- * its controller keeps trying.
- */
-function mayHaveEndedIn(json: Json): boolean {
-  const conditions = conditionsIn(json);
-  const isUnsuccessful = conditions.some(({ type, status }) =>
-    /^(?:Succeeded=False|Failed=True)$/.test(`${type}=${status}`),
-  );
-  return (isUnsuccessful || /^failed/i.test(phaseIn(json))) && !isLongLived(conditions);
-}
-
-/** An object that reports its health, as with `Ready`, can recover from a failure. */
-function isLongLived(conditions: readonly ParsedCondition[]): boolean {
-  return conditions.some(({ type }) => HEALTH.test(type) && !ENDED.test(type));
 }
 
 function hasErrorReason({ type, status, reason }: ParsedCondition): boolean {
@@ -261,37 +181,4 @@ export function downSinceIn(json: Json, statusWrittenAt: number | undefined): nu
 export function domainOf(group: string): string {
   const labels = group.split(".");
   return labels.slice(["k8s", "x-k8s"].includes(labels.at(-2) ?? "") ? -3 : -2).join(".");
-}
-
-/** Names from an object are cut to this length, because they end up in messages and take memory. */
-export const MAX_NAME_LENGTH = 120;
-
-interface ParsedCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason: string;
-  readonly message: string;
-  readonly at: number | undefined;
-}
-
-function conditionsIn(json: Json): readonly ParsedCondition[] {
-  return recordsIn(mapIn(json, "status")["conditions"]).map(
-    ({ type, status, reason, message, lastTransitionTime }) => ({
-      type: scalarText(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
-      status: scalarText(status) ?? "",
-      reason: scalarText(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
-      message: scalarText(message) ?? "",
-      at: timestampMs(lastTransitionTime),
-    }),
-  );
-}
-
-function phaseIn(json: Json): string {
-  const { phase, state, status } = mapIn(json, "status");
-  return (scalarText(phase) ?? scalarText(state) ?? scalarText(status) ?? "").slice(0, MAX_NAME_LENGTH);
-}
-
-export function mapIn(json: Json, key: string): Json {
-  const value = json[key];
-  return isRecord(value) ? value : {};
 }

@@ -3,7 +3,7 @@
 // For a type without `observedGeneration`, such a copy may be the only sign that a change was handled. We only record
 // which fields match, never their values. rules/outdated-copy.ts decides what a mismatch means.
 import { isRecord, type Json } from "../../library/base/index.ts";
-import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
+import { mapIn, MAX_NAME_LENGTH } from "./conditions.ts";
 import type { CopiedFields } from "./digest.ts";
 
 /** The most fields to compare per object. Their names are kept in its digest. */

@@ -57,6 +57,8 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly counts?: ReplicaCounts;
   /** Only for an object without a spec, in which a controller reports on itself. */
   readonly error?: ReportedError;
+  /** Only for a failing custom object. */
+  readonly fault?: ObjectFault;
   /** Only for a failing custom object: the message in its status. Masked and shortened, and never in a metric. */
   readonly failure?: string;
   /** Only if `failure` was shortened: hashes of the whole message. */
@@ -67,6 +69,19 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly mayHaveEnded?: boolean;
   /** Only for a custom object that runs once, like a Job: its status says that it has ended. */
   readonly isFinished?: boolean;
+  /** Its status is that of an object that runs once, so a failed one of its type won't recover either. */
+  readonly showsRun?: boolean;
+  /** Its conditions have an unknown form, so it may be failing. */
+  readonly isStatusUnreadable?: boolean;
+}
+
+interface ObjectFault {
+  /** A single word, such as `SecretSyncedError`, so it may be in a metric. */
+  readonly reason: string;
+  /** The latest time at which it can have begun. Missing if the object doesn't show that. */
+  readonly at?: number;
+  /** It's about an older generation of the spec. */
+  readonly isOutdated?: boolean;
 }
 
 /** `spec.replicas`, `status.replicas` and `status.readyReplicas`. */

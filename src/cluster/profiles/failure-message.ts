@@ -39,6 +39,7 @@ export function failureMessage(message: string, object: Digest): FailureMessage 
 
 /** Whether the messages differ only where each has the name of its object or namespace, or a word with a digit. */
 export function failAlike(first: FailedObject, second: FailedObject): boolean {
+  if (first.text === second.text && !first.hashes) return true;
   if (first.hashes && second.hashes) return first.hashes.some((hash) => second.hashes?.includes(hash));
   const words = wordsOf(first.text);
   const others = wordsOf(second.text);

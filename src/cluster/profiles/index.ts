@@ -20,7 +20,8 @@ export {
 export { namesSelection } from "./namespace-scope.ts";
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
-export { domainOf, mapIn } from "./conventions.ts";
+export { mapIn } from "./conditions.ts";
+export { domainOf } from "./conventions.ts";
 export { failAlike, type FailureMessage, failureMessage } from "./failure-message.ts";
 export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";

@@ -4,7 +4,7 @@
 // controller may have dropped its requeue. This file finds the pair, and rules/stale-time.ts judges it.
 import { isRecord, type Json } from "../../library/base/index.ts";
 import { millisecondsOf, timestampMs, wordSet, splitWords } from "../expressions/index.ts";
-import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
+import { mapIn, MAX_NAME_LENGTH } from "./conditions.ts";
 import type { LastRun } from "./digest.ts";
 
 const RENEWALS = wordSet("renew renewal renewed");

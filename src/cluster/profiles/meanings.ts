@@ -32,7 +32,8 @@ export function saysPaused(name: string): boolean {
 
 const ERRORS =
   wordSet(`fail failed failing fails failure failures error errored errors invalid retry retrying retryable denied
-  forbidden notfound missing stalled degraded`);
+  forbidden notfound missing stalled degraded rejected refused unauthorized unreachable exception exceeded aborted
+  conflicted err`);
 const LEADING_ERRORS = wordSet("failed invalid missing");
 
 function errorWordsIn(name: string): readonly string[] {
@@ -53,7 +54,35 @@ function deniesError(before: string | undefined, word: string): boolean {
 export function isErrorType(type: string): boolean {
   const words = errorWordsIn(type);
   if (words.some((word) => NEGATIONS.has(word))) return false;
-  return ERRORS.has(words.at(-1) ?? "") || LEADING_ERRORS.has(words[0] ?? "");
+  return ERRORS.has(words.at(words.at(-1) === "occurred" ? -2 : -1) ?? "") || LEADING_ERRORS.has(words[0] ?? "");
+}
+
+/** Whether the only error that a reason names is that something is absent, as in `ServiceMonitorNotFound`. */
+export function saysAbsent(reason: string): boolean {
+  return errorWordsIn(reason).every((word) => !ERRORS.has(word) || word === "notfound" || word === "missing");
+}
+
+const SWITCHED_OFF =
+  / (?:disabled|skipped|stopped|halted|hibernat\w+|suspended|paused|scaled to zero|not (?:configured|requested|required|enabled|needed|applicable|supported|used)) /;
+
+/** Whether a reason or a phase says that something is off on purpose, such as `Disabled` or `NotRequested`. */
+export function saysOff(name: string): boolean {
+  return SWITCHED_OFF.test(` ${splitWords(name).join(" ")} `) && !mentionsError(name);
+}
+
+/** The last words of condition types that describe health, as in `DatabaseReady` or `ResolvedRefs`. */
+const HEALTH_WORDS = wordSet(`ready synced synchronized available reconciled healthy accepted admitted succeeded valid
+  validated programmed established deployed applied success refs`);
+
+/** Whether a condition of this type is bad if it is false. */
+export function describesHealth(type: string): boolean {
+  const words = splitWords(type.slice(type.lastIndexOf("/") + 1));
+  return (HEALTH_WORDS.has(words.at(-1) ?? "") || words[0] === "ready") && !isBadIfTrue(type);
+}
+
+/** Whether a condition of this type says that the object isn't ready if it is true, such as `NotReady`. */
+export function isBadIfTrue(type: string): boolean {
+  return /(?:Not(?:Ready|Available|Healthy)|Un(?:ready|available|healthy))$/i.test(type);
 }
 
 const DONE = wordSet("available complete completed success successful successfully succeeded ready done expected");

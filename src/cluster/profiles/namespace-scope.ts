@@ -8,7 +8,7 @@
 // Arguments and variables can hold secrets, so we keep only the setting's name and the namespaces.
 import { type Json, recordsIn } from "../../library/base/index.ts";
 import { scalarText, wordSet, splitWords } from "../expressions/index.ts";
-import { mapIn } from "./conventions.ts";
+import { mapIn } from "./conditions.ts";
 import type { NamespaceScope } from "./digest.ts";
 
 /** A flag or a variable. The value is undefined if the workload does not show it. */

@@ -1,14 +1,11 @@
 import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
 import { isOfKubernetes } from "../../library/kube/index.ts";
 import { scalarText, timestampMs } from "../expressions/index.ts";
-import {
-  failureIn,
-  hasInactivePauseSwitch,
-  isFinishedIn,
-  mapIn,
-  namedControllerIn,
-  reportedErrorIn,
-} from "./conventions.ts";
+import { hasUnreadableConditions, mapIn } from "./conditions.ts";
+import { hasInactivePauseSwitch, namedControllerIn, reportedErrorIn } from "./conventions.ts";
+import { failureIn, isFinishedIn, showsRunIn } from "./failures.ts";
+import { builtInProfiles } from "./built-in.ts";
+import { faultIn } from "./faults.ts";
 import { copiesIn } from "./copies.ts";
 import type { ReplicaCounts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
@@ -26,35 +23,48 @@ type RareFields = Pick<
   | "namedController"
   | "counts"
   | "error"
+  | "fault"
   | "failure"
   | "failureHashes"
   | "failedAt"
   | "mayHaveEnded"
   | "isFinished"
+  | "showsRun"
+  | "isStatusUnreadable"
 >;
 
 /** Reads the fields of a digest that most objects lack, and omits the unset ones to save memory. `isAssumed`: the conventions apply. */
-export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
+export function rareFieldsIn(json: Json, digest: Digest, profile: Profile, isAssumed: boolean): RareFields {
+  const { group } = profile;
   const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
   if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
-    ...errorsIn(json, digest),
-    isFinished: isFinishedIn(json) || undefined,
+    ...errorsIn(json, digest, profile.failing === undefined ? !isAssumed : builtInProfiles.includes(profile)),
+    ...endIn(json),
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),
   });
 }
 
-function errorsIn(json: Json, digest: Digest): RareFields {
+function endIn(json: Json): RareFields {
+  return { ...(isFinishedIn(json) && { isFinished: true }), ...(showsRunIn(json) && { showsRun: true }) };
+}
+
+/**
+ * `addsConventions`: the state doesn't show every fault. A profile may say nothing about failures, and a built-in one
+ * only names those that keep its controller from responding.
+ */
+function errorsIn(json: Json, digest: Digest, addsConventions: boolean): RareFields {
   const { state } = digest;
   if (state !== "active" && state !== "failing") return {};
+  const hasFault = state === "failing" || (addsConventions && faultIn(json) !== undefined);
   return omitUndefined({
     refusal: refusalOfConditions(json),
-    ...(state === "failing" && failureIn(json, digest)),
+    ...(hasFault && failureIn(json, digest)),
   });
 }
 
@@ -64,6 +74,7 @@ function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
     lastRun: state === "active" && run === undefined ? lastRunIn(json) : undefined,
     namedController: namedControllerIn(json),
     counts: countsIn(json),
+    isStatusUnreadable: (state === "active" && hasUnreadableConditions(json)) || undefined,
     error: Object.keys(mapIn(json, "spec")).length === 0 ? reportedErrorIn(json) : undefined,
   });
 }

@@ -1,7 +1,7 @@
 import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
 import { groupVersionOf } from "../../library/kube/index.ts";
 import { scalarText } from "../expressions/index.ts";
-import { mapIn } from "./conventions.ts";
+import { mapIn } from "./conditions.ts";
 import type { WorkloadFacts } from "./digest.ts";
 import { namespaceScopeIn } from "./namespace-scope.ts";
 

@@ -8,7 +8,7 @@ import type { Digest } from "../../cluster/profiles/index.ts";
 import type { ControllerObjects } from "../row.ts";
 import type { StandaloneFinding, CauseEvidence } from "./evidence.ts";
 import type { ProgramFacts } from "./program.ts";
-import { MIN_OBJECTS } from "./shared-failure.ts";
+import { MIN_OBJECTS } from "../failing/common-failure.ts";
 
 /** Lets a missing permission in the log raise a finding if it names at least three objects that have all failed since the last success. */
 export function withFailingObjects(all: readonly CauseEvidence[], { byType }: ProgramFacts): readonly CauseEvidence[] {

@@ -4,17 +4,47 @@
 import { isOfKubernetes, keyOf } from "../../library/kube/index.ts";
 import { noAnswer, silenceOf } from "../../checks/index.ts";
 import { type Digest, failAlike } from "../../cluster/profiles/index.ts";
+import { findCommonFailure, MIN_OBJECTS } from "../failing/common-failure.ts";
 import { stepFor } from "../followed/object-text.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import { failuresInEvents, type ObjectFailure, quoteFailure } from "./object-failures.ts";
 import type { ProgramFacts } from "./program.ts";
 
-/** Fewer objects can share a message by chance. */
-export const MIN_OBJECTS = 3;
+const UNKNOWN_CAUSE = "the cause may be in the operator, in a service that it needs, or in the objects";
+
+export function sharedFailures(program: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
+  const ofNewest = failuresOfNewest(program, context);
+  return ofNewest.some(({ alone }) => alone) ? ofNewest : [...failureOfMost(program, context), ...ofNewest];
+}
+
+/** Returns evidence if most of a program's objects fail with one message, although a newer one may not. */
+function failureOfMost({ byType, process }: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
+  const { members = [], total = 0 } = findCommonFailure(byType, context) ?? {};
+  // The object that makes them the majority dates the finding.
+  const deciding = members[Math.max(MIN_OBJECTS - 1, Math.floor(total / 2))];
+  if (!deciding) return [];
+  const { failed: object, objects } = deciding;
+  const { type, failingSince, lastStatusAt } = objects.waits;
+  const since = failingSince.get(object.metadata.uid);
+  // They may be the leftovers of an uninstalled program.
+  if (since === undefined || (lastStatusAt < context.recentFrom && process.state === "unknown")) return [];
+  const explanation = {
+    text: UNKNOWN_CAUSE,
+    quote: `${members.length} of its ${total} objects fail the same way. ${quoteFailure(type.kind, { object, text: object.failure ?? "", since })}`,
+    next: [stepFor(type, object, "Read the full error.", "describe")],
+  };
+  return [
+    {
+      ...stateEvidence("shared-failure", explanation, context.now),
+      about: members.map(({ failed }) => keyOf(failed.metadata)),
+      alone: { reason: "ObjectsFail", message: "Most of its objects fail with the same message", since, object },
+    },
+  ];
+}
 
 /** Returns evidence for each custom type whose newest objects fail with one message. */
-export function sharedFailures(program: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
+function failuresOfNewest(program: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
   const { now, recentFrom } = context;
   return program.byType.flatMap((objects): CauseEvidence | [] => {
     const { type, lastStatusAt } = objects.waits;
@@ -33,7 +63,7 @@ export function sharedFailures(program: ProgramFacts, context: QueryContext): re
     const isOld = Math.max(lastStatusAt, createdAt(newest.object)) < recentFrom;
     if (isOld && (program.process.state === "unknown" || !deciding)) return [];
     const explanation = {
-      text: "the cause may be in the operator, in a service that it needs, or in the objects",
+      text: UNKNOWN_CAUSE,
       quote: `The ${failures.length} newest ${type.kind} objects fail the same way. ${quoteFailure(type.kind, newest)}`,
       next: [stepFor(type, newest.object, "Read the full error.", "describe")],
     };

@@ -8,6 +8,7 @@ import {
   type ProfiledType,
 } from "../../cluster/profiles/index.ts";
 import { type DigestObserver, linkKey, pluralOf, type ObjectToConfirm } from "../../cluster/sources/index.ts";
+import { ObjectFailures } from "../failing/object-failures.ts";
 import { assess, rateLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { objectText } from "./object-text.ts";
@@ -28,7 +29,7 @@ const OTHER_NAMES = "others";
 
 /**
  * Receives the objects of all checked types, groups them by the controller that should reconcile them, and tracks their
- * waits and write loops.
+ * waits, write loops and failures.
  *
  * Usually a type has one controller. But a pod names its scheduler, for example, so one type can have several groups,
  * and an object can move between them. An object is forgotten when it's removed, and a group only when its type is.
@@ -44,6 +45,8 @@ export class FollowedObjects implements DigestObserver {
   /** The rows of types that the source no longer delivers, by `linkKey`. An entry ends when its type comes back. */
   readonly formerRows: Map<string, FormerRow> = new Map();
   readonly #lastWrites: Map<ProfiledType, number> = new Map();
+  /** When an earlier sidecar saw objects begin to fail, by UID, until we see them ourselves. */
+  readonly #earlierFailures: Map<string, number> = new Map();
 
   constructor(options: FollowedOptions) {
     this.#options = options;
@@ -72,13 +75,17 @@ export class FollowedObjects implements DigestObserver {
 
   set(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
-    const { waits, loops } = this.#objectsOf(type, object.controller ?? type.controller);
+    const { waits, loops, failures } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
     // An object can change its controller, such as to the garbage collector and back.
-    if (!old)
-      for (const other of this.#byType.get(type)?.values() ?? []) other.waits.remove(uid, undefined, observation);
+    for (const other of (old ? undefined : this.#byType.get(type)?.values()) ?? []) {
+      other.waits.remove(uid, undefined, observation);
+      other.failures.remove(uid);
+    }
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
+    failures.set(object, observation, this.#earlierFailures.get(uid));
+    this.#earlierFailures.delete(uid);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     const writtenAt = observation.isLive ? observation.at : lastWriteOf(object);
@@ -89,11 +96,35 @@ export class FollowedObjects implements DigestObserver {
     const { uid } = object.metadata;
     this.#reports.get(type.group)?.delete(uid);
     // The final state has no finalizers, which decide whose the object is.
-    for (const { waits, loops } of this.#byType.get(type)?.values() ?? []) {
+    for (const { waits, loops, failures } of this.#byType.get(type)?.values() ?? []) {
       waits.remove(uid, observation.isLive ? object : undefined, observation);
       loops.remove(uid);
+      failures.remove(uid);
     }
     if (type.profile.replicas !== undefined) this.workloads.remove(object);
+  }
+
+  /** Returns when the failures began whose objects no longer show it, by UID. A restart would lose these times. */
+  failureStarts(): ReadonlyMap<string, number> {
+    const all = this.all().flatMap(({ failures }) => [...failures.all()]);
+    const own = all.flatMap(({ object, sinceMs = Infinity }) =>
+      sinceMs < (object.fault?.at ?? Infinity) ? [[object.metadata.uid, sinceMs] as const] : [],
+    );
+    return new Map([...this.#earlierFailures, ...own]);
+  }
+
+  /** Takes over a result of `failureStarts` from an earlier sidecar. */
+  adoptFailureStart(uid: string, sinceMs: number): void {
+    const known = this.all().find(({ waits }) => waits.get(uid));
+    if (known) known.failures.backdate(uid, sinceMs);
+    else this.#earlierFailures.set(uid, sinceMs);
+  }
+
+  /** Returns the labels of the namespaces that were read, by name. */
+  namespaceLabels(): ReadonlyMap<string, Readonly<Record<string, string>>> {
+    const namespaces = this.all().filter(({ waits: { type } }) => type.group === "" && type.kind === "Namespace");
+    const objects = namespaces.flatMap(({ waits }) => [...waits.objects()]);
+    return new Map(objects.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
   }
 
   /** Returns the object that began to wait last, for each controller whose finding would appear, grow or stay open. */
@@ -171,7 +202,13 @@ export class FollowedObjects implements DigestObserver {
           latestReport: () => this.#latestReport(type.group),
         },
       );
-      const objects: ControllerObjects = { controller, row: controller, waits, loops: new WriteLoops() };
+      const objects: ControllerObjects = {
+        controller,
+        row: controller,
+        waits,
+        loops: new WriteLoops(),
+        failures: new ObjectFailures(this.#options.isOnce ?? false),
+      };
       return objects;
     });
   }

@@ -2,3 +2,4 @@
 export { cutControllers } from "./search.ts";
 export { brokenControllersSection, controllersSection } from "./section.ts";
 export { joinStopped } from "./stopped.ts";
+export { failingObjectsSection } from "./failing.ts";

@@ -1,11 +1,12 @@
 // Finds the controllers that a view is looking for, also by an object that the page has no room to list.
 import { firstAndWanted, isInNamespace, matches, type Page, type View } from "../../library/status/page/index.ts";
-import type { ControllersState, PageController } from "../page-state.ts";
+import type { ControllersState, PageController, PageFailingGroup } from "../page-state.ts";
 import { controllerHeadline } from "./headline.ts";
 import { isStopped, ruledOutLines } from "./stopped.ts";
 
 /** The length of each list of objects. */
 const MAX_OBJECTS = 10;
+const MAX_GROUPS = 50;
 
 type ObjectOnPage = PageController["waitingObjects" | "loops"][number];
 
@@ -20,10 +21,28 @@ export function objectLabel({ kind, namespace, name }: ObjectOnPage): string {
   return `${kind} ${namespace && `${namespace}/`}${name}`;
 }
 
-/** Limits each controller's objects. Returns the same object if everything fits. */
+export function failingMatcher(
+  page: Pick<Page, "view">,
+  { kind, resource, reason, state }: PageFailingGroup,
+): (object: PageFailingGroup["objects"][number]) => boolean {
+  return ({ namespace, name, message }) =>
+    isInNamespace(page, namespace) && matches(page, `${kind} ${namespace}/${name}`, resource, reason, state, message);
+}
+
+/** Limits each controller's objects, and each group of failing ones. Returns the same object if everything fits. */
 export function cutControllers(all: ControllersState["controllers"], view: View): ControllersState["controllers"] {
-  if (all.listed.every(({ waitingObjects, loops }) => Math.max(waitingObjects.length, loops.length) <= MAX_OBJECTS))
-    return all;
+  const lists = [
+    ...all.listed.flatMap(({ waitingObjects, loops }) => [waitingObjects, loops]),
+    all.failing,
+    ...all.failing.map(({ objects }) => objects),
+  ];
+  if (lists.every(({ length }) => length <= MAX_OBJECTS)) return all;
+  const failing = firstAndWanted(all.failing, MAX_GROUPS, (group) =>
+    group.objects.some(failingMatcher({ view }, group)),
+  ).map((group) => ({
+    ...group,
+    objects: firstAndWanted(group.objects, MAX_OBJECTS, failingMatcher({ view }, group)),
+  }));
   const listed = all.listed.map((controller) => {
     const isWanted = objectMatcher({ view }, controller);
     return {
@@ -32,7 +51,7 @@ export function cutControllers(all: ControllersState["controllers"], view: View)
       loops: firstAndWanted(controller.loops, MAX_OBJECTS, isWanted),
     };
   });
-  return { ...all, listed };
+  return { ...all, listed, failing };
 }
 
 function objectMatcher(page: Pick<Page, "view">, controller: PageController): (object: ObjectOnPage) => boolean {

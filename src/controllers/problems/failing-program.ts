@@ -10,7 +10,7 @@ import { explainCause } from "../causes/cause.ts";
 import { type CauseEvidence, rankEvidence } from "../causes/evidence.ts";
 import type { CauseText } from "../causes/cause-text.ts";
 import { explainMissingType } from "../causes/refusal-text.ts";
-import { MIN_OBJECTS } from "../causes/shared-failure.ts";
+import { MIN_OBJECTS } from "../failing/common-failure.ts";
 import { objectsOf } from "../process/diagnosis.ts";
 import type { ControllerProcess } from "../process/processes.ts";
 import type { QueryContext, ControllerRow } from "../row.ts";

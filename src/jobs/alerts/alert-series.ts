@@ -6,11 +6,12 @@ import {
   JOB_ALERTS,
   messageLabel,
   parseWorkloadKey,
+  ReplacedSeries,
   schedulerCause,
+  type SeriesLabels,
 } from "../../cluster/findings/index.ts";
 import type { OwnerLabels } from "../evaluation/owner-labels.ts";
 import { alertInfo, alertSinceWith } from "../metrics.ts";
-import { ReplacedSeries, type SeriesLabels } from "../replaced-series.ts";
 import { alertedKeyOf, withOneTextEach } from "./shared-problems.ts";
 import type { WorkloadAlert } from "./workload-alert.ts";
 

@@ -1,8 +1,8 @@
 import type { Env } from "../../library/base/index.ts";
+import { ReplacedSeries } from "../../cluster/findings/index.ts";
 import { isFrequent, type RecordOfRuns } from "../../cluster/objects/index.ts";
 import type { WorkloadRecords } from "../evaluation/workloads.ts";
 import { recentRuns } from "../metrics.ts";
-import { ReplacedSeries } from "../replaced-series.ts";
 import { workloadLabels } from "./alert-series.ts";
 
 /** A workload's series end this long after its last failure, which also cleans up after deleted workloads. */

@@ -88,6 +88,7 @@ export class LiveEvaluation implements JobsEvaluation {
   /** The file comes first, because it has more of each text than the ConfigMap. */
   #openStores(states: SavedStates, options: LiveOptions, env: Env): readonly (StateFile | StateConfigMap)[] {
     const { stateDir, stateConfigMap: ref, ownerLabels = [], thresholds = [] } = options;
+    if (options.alsoSaves) states.add(options.alsoSaves);
     const texts = {
       labelKeys: [...ownerLabels, ...thresholds.flatMap(({ labels }) => labels?.keys ?? [])],
       messageOf: ({ metadata }: DeepReadonly<Job>) => this.findings.of(resources.jobs).get(keyOf(metadata))?.message,

@@ -20,7 +20,7 @@ import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerLabels } from "./owner-labels.ts";
 import { EvaluationControllers } from "./reconcilers.ts";
-import type { SavedStates } from "../state/saved-states.ts";
+import type { SavedStates, StateOwner } from "../state/saved-states.ts";
 
 export interface LiveOptions
   extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
@@ -31,6 +31,8 @@ export interface LiveOptions
   readonly stateDir?: string;
   /** An existing ConfigMap that keeps the same across pods. Defaults to none. */
   readonly stateConfigMap?: ObjectRef | undefined;
+  /** Another part of the sidecar whose memory goes into the saved state. */
+  readonly alsoSaves?: StateOwner;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
   readonly ownerLabels?: readonly string[];
   /** See `AlertSeriesOptions`. Defaults to none. */

@@ -6,9 +6,9 @@ import {
   ownerLabelValue,
   raisesAlert,
   workloadKeyOf,
+  ReplacedSeries,
 } from "../../cluster/findings/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
-import { ReplacedSeries } from "../replaced-series.ts";
 import type { NamespaceReader } from "./namespace-reader.ts";
 
 /** A finding, with its object and then the cached owners above that, the nearest first. */

@@ -38,7 +38,9 @@ export class SavedStates {
   }
 
   adopt(saved: SavedState): void {
-    for (const states of saved.states) if (!this.#earlier.has(states.uid)) this.#earlier.set(states.uid, states);
+    // A UID with a prefix belongs to an owner that keeps it by itself.
+    for (const states of saved.states)
+      if (!states.uid.includes("/") && !this.#earlier.has(states.uid)) this.#earlier.set(states.uid, states);
     for (const owner of this.#owners) owner.adopt?.(saved);
   }
 

@@ -12,7 +12,7 @@ import {
   syncPeriodSection,
 } from "../../library/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
-import { brokenControllersSection, controllersSection } from "../../controllers/page/index.ts";
+import { brokenControllersSection, controllersSection, failingObjectsSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../jobs/cronjobs/page/index.ts";
 import { isUrgent, openProblem, unpackFindings } from "../../cluster/findings/page/index.ts";
 import { detail, type JobsState } from "../../jobs/page/index.ts";
@@ -97,6 +97,7 @@ export const monitorLayout: Layout<SidecarPageState> = {
     apiServerSection,
     brokenControllersSection,
     objectsSection,
+    failingObjectsSection,
     controllersSection,
     cachesSection,
     cronJobsSection,

@@ -23,6 +23,7 @@ function namespacesIn({ findings, cronJobs, controllers }: SidecarPageState): re
   const objects = [
     ...findings.problems.flatMap(({ finding, members }) => [finding.object, ...members]),
     ...cronJobs.listed,
+    ...controllers.failing.flatMap((group) => group.objects),
     ...controllers.listed.flatMap(({ waitingObjects, loops }) => [...waitingObjects, ...loops]),
   ];
   return [...new Set(objects.map(({ namespace }) => namespace))].toSorted();

@@ -77,7 +77,23 @@ function kubebuilderLoop(deployment: string): Changes {
   };
 }
 
+const WIDGETS = { resource: "widgets.example.com", kind: "Widget", namespace: "shop" };
+
 export const controllerFindingCases: readonly RuleCase[] = [
+  {
+    alert: "StalewatchObjectsFailing",
+    series: {
+      since: series("stalewatch_object_alert_since_timestamp_seconds", { ...WIDGETS, ...WARNING }, START * 60),
+      start: series("stalewatch_check_start_timestamp_seconds", {}, 0, 0),
+      names: series("stalewatch_object_alert_info", { ...WIDGETS, objects: "a (NotFound), b (Denied)" }, 1),
+    },
+    minutes: [7, 20, 26],
+    labels: { ...WARNING, ...WIDGETS },
+    summary: "Widget objects are failing in shop: a (NotFound), b (Denied)",
+    description: "The newest of them began to fail 2m 0s ago. Next: stalewatch controllers widgets.example.com -n shop",
+    silent: { "they recover within two minutes": { since: { until: 6 } } },
+    others: { "they were failing before the installation": [{ since: { value: -3_600 } }, "StalewatchOldFindings"] },
+  },
   {
     alert: ALERT,
     series: {

@@ -209,8 +209,9 @@ export const jobCases: readonly RuleCase[] = [
     series: { finding: stuck({}, -86_400) },
     minutes: [10, 25, 33],
     labels: { severity: "warning" },
-    summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1 (shop/report)",
-    description: "They won't alert individually until a run has succeeded. Next: stalewatch jobs",
+    summary: "Workloads and types with problems from before Stalewatch was installed: 1 (shop/report)",
+    description:
+      "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: stalewatch jobs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     firing: {
       "the sidecar restarts": restarted(-101, {}),

@@ -222,7 +222,8 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         alertname: "StalewatchOldFindings",
         severity: "warning",
         summary: expect.stringMatching(/ was installed: 200 \(shop\/job-0, shop\/job-1, .* and more\)$/),
-        description: "They won't alert individually until a run has succeeded. Next: stalewatch jobs",
+        description:
+          "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: stalewatch jobs",
       },
     ]);
   });

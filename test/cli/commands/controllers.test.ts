@@ -302,7 +302,16 @@ describe("stalewatch controllers --sidecar", () => {
   });
 
   function reportOf(...rows: ControllerView[]): ControllersReport {
-    return { at: since, controllers: rows, checked: ["deployments.apps"], unchecked: [], notes: [], unread: [] };
+    return {
+      at: since,
+      controllers: rows,
+      failingObjects: [],
+      failingGroups: [],
+      checked: ["deployments.apps"],
+      unchecked: [],
+      notes: [],
+      unread: [],
+    };
   }
 
   it("prints the table, the details of each finding and a summary", async () => {

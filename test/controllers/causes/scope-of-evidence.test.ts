@@ -109,7 +109,12 @@ describe("new objects that all fail", () => {
     ["a refusal for each, but a later success", forbidden("create"), "5m", undefined],
   ])("with %s", async (_, error, created, cause) => {
     const lines = AGES.map((age) => [age, failure(`new-${age}`, error)] as const);
-    expect(await causeOf([widget("good", { created }), ...failing, ...operator(), pod()], ...lines)).toBe(cause);
+    expect(
+      await causeOf(
+        [widget("good", { created }), widget("a"), widget("b"), ...failing, ...operator(), pod()],
+        ...lines,
+      ),
+    ).toBe(cause);
   });
 
   it.each([

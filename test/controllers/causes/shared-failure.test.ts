@@ -11,7 +11,7 @@ const three = (status: object, shape: Shape = {}) =>
   NAMES.map((name) => widget(name, { created: "10m", status: { observedGeneration: 1, ...status }, ...shape }));
 
 function failing(name: string, created: string, message = `pods "${name}-0" is forbidden: exceeded quota: cpu`) {
-  const conditions = [{ ...condition("Ready", "False", created, "PodRejected"), message }];
+  const conditions = [{ ...condition("Ready", "False", created, "PodNotCreated"), message }];
   return widget(name, { created, status: { observedGeneration: 1, conditions } });
 }
 
@@ -65,6 +65,7 @@ describe("objects that fail alike", () => {
     ["they have only just got a Failed condition", three({ conditions: [failedCondition("10m")] })],
     ["long messages differ in a number", NAMES.map((name, at) => failing(name, "10m", wrapped(`port ${at}`)))],
     ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
+    ["a newer one is ready, but most fail", [...others, failing("third", "10m"), widget("fourth", { created: "5m" })]],
     ["a phase shows it", three({ phase: "Failed", message: "no license" })],
   ])("are a warning if %s", async (_, items) => {
     expect((await rowOf(...items)).finding?.reason).toBe("ObjectsFail");
@@ -87,8 +88,8 @@ describe("objects that fail alike", () => {
     ["there are only two", []],
     ["one has another message", [failing("third", "10m", "the image is missing")]],
     ["one has its name in place of a word", [failing("gpu", "10m", 'pods "gpu-0" is forbidden: exceeded quota: gpu')]],
-    ["a newer one is ready", [failing("third", "10m"), widget("fourth", { created: "5m" })]],
-    ["one of the same age is ready", [failing("third", "10m"), widget("fourth", { created: "30m" })]],
+    ["a newer one is ready", [failing("third", "10m"), widget("fourth", { created: "5m" }), widget("fifth")]],
+    ["one of the same age is ready", [failing("third", "10m"), widget("fourth", { created: "30m" }), widget("fifth")]],
   ])("are not quoted if %s", async (_, more) => {
     const { finding, observations } = await rowOf(...others, ...more);
     expect([finding, observations]).toEqual([null, undefined]);

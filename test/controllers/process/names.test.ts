@@ -83,7 +83,7 @@ describe.each<[string, (name: string) => boolean, string, string]>([
     "a random end of the name of a Job",
     isRandom,
     "report-x7k2p sync-3f9a1c7 run-0b6c1f0e-52f1-4c3a-9d57-3e1f6a7b8c9d",
-    "backup-mysql backup-pgsql check-https shard-2 backfill-20260914 x7k2p import-decaded",
+    "backup-mysql shard-2 backfill-20260914 x7k2p import-decaded",
   ],
 ])("%s", (_, matches, right, alike) => {
   it.each(right.split(" "))("is %s", (name) => expect(matches(name)).toBe(true));

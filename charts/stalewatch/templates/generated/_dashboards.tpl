@@ -1816,13 +1816,102 @@ generated: {
         "id": 7,
         "panels": [
           {
+            "type": "table",
+            "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"For","desc":true}]},
+            "fieldConfig": {
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No object is known to be failing","min":0},
+              "overrides": [
+                {
+                  "matcher": {"id":"byName","options":"Cluster"},
+                  "properties": [{"id":"custom.width","value":90},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Status"},
+                  "properties": [
+                    {"id":"custom.width","value":90},
+                    {"id":"custom.cellOptions","value":{"type":"color-text","wrapText":true}},
+                    {"id":"custom.wrapText","value":true},
+                    {"id":"unit","value":"string"},
+                    {"id":"mappings","value":[{"type":"value","options":{"critical":{"color":"red"},"warning":{"color":"orange"},"pending":{"color":"yellow"}}}]},
+                    {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"}]}},
+                  ],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Namespace"},
+                  "properties": [{"id":"custom.width","value":120},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Kind"},
+                  "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Name"},
+                  {{- if $.statusUrl }}
+                  "properties": [
+                    {"id":"custom.minWidth","value":150},
+                    {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
+                    {"id":"custom.wrapText","value":true},
+                    {"id":"unit","value":"string"},
+                    {"id":"links","value":[{"title":"Read its message","url":"{{ $.statusUrl }}/?show=objects&q=${__data.fields.name:percentencode}","targetBlank":true}]},
+                  ],
+                  {{- else }}
+                  "properties": [{"id":"custom.minWidth","value":150},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  {{- end }}
+                },
+                {
+                  "matcher": {"id":"byName","options":"Reason"},
+                  "properties": [{"id":"custom.minWidth","value":180},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {"matcher":{"id":"byName","options":"For"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"dtdurations"}]},
+                {
+                  "matcher": {"id":"byName","options":"Controller"},
+                  "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
+              ],
+            },
+            "gridPos": {"x":0,"y":18,"w":24,"h":8},
+            "transformations": [
+              {"id":"merge","options":{}},
+              {
+                "id": "organize",
+                "options": {
+                  "excludeByName": {"Time":true},
+                  "indexByName": {"{{ $.clusterLabel }}":0,"state":1,"{{ $.namespaceLabel }}":2,"kind":3,"name":4,"reason":5,"Value":6,"Value #A":6,"controller":7},
+                  "renameByName": {"{{ $.clusterLabel }}":"Cluster","state":"Status","{{ $.namespaceLabel }}":"Namespace","kind":"Kind","name":"Name","reason":"Reason","Value":"For","Value #A":"For","controller":"Controller"},
+                },
+              },
+            ],
+            "title": "Failing objects",
+            "description": "Needs the sidecar. Custom objects whose status reports a failure, up to 200 of the most recent. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers",
+            "datasource": {"type":"prometheus","uid":"${datasource}"},
+            "targets": [
+              {
+                "expr": "time() - topk(200, min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, kind, name, reason, state, controller) (stalewatch_object_failing_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state!=\"finished\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))",
+                "refId": "A",
+                "instant": true,
+                "format": "table",
+              },
+            ],
+            "id": 8,
+          },
+        ],
+        "title": "Which objects are failing?",
+        "gridPos": {"x":0,"y":17,"w":24,"h":1},
+      },
+      {
+        "type": "row",
+        "collapsed": true,
+        "id": 9,
+        "panels": [
+          {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":false},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports store_resource_version","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":18,"w":12,"h":9},
+            "gridPos": {"x":0,"y":27,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -1861,7 +1950,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
             ],
-            "id": 8,
+            "id": 10,
           },
           {
             "type": "timeseries",
@@ -1873,7 +1962,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":12,"y":18,"w":12,"h":9},
+            "gridPos": {"x":12,"y":27,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -1941,7 +2030,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}target}}: {{ "{{" }}resource}} cache of {{ "{{" }}controller}}",
               },
             ],
-            "id": 9,
+            "id": 11,
           },
           {
             "type": "timeseries",
@@ -1953,7 +2042,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":27,"w":24,"h":9},
+            "gridPos": {"x":0,"y":36,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -1971,7 +2060,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}interval}} interval, {{ "{{" }}controller}}",
               },
             ],
-            "id": 10,
+            "id": 12,
           },
           {
             "type": "table",
@@ -2027,7 +2116,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":36,"w":24,"h":6},
+            "gridPos": {"x":0,"y":45,"w":24,"h":6},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D"]},"alias":"Lag","timeSeries":false}},
@@ -2069,7 +2158,7 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 11,
+            "id": 13,
           },
           {
             "type": "timeseries",
@@ -2078,7 +2167,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports wait times","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":42,"w":12,"h":9},
+            "gridPos": {"x":0,"y":51,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2132,7 +2221,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: mean of all reads",
               },
             ],
-            "id": 12,
+            "id": 14,
           },
           {
             "type": "timeseries",
@@ -2141,7 +2230,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Needs the sidecar","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":42,"w":12,"h":9},
+            "gridPos": {"x":12,"y":51,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2166,7 +2255,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
             ],
-            "id": 13,
+            "id": 15,
           },
           {
             "type": "timeseries",
@@ -2178,7 +2267,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":51,"w":12,"h":9},
+            "gridPos": {"x":0,"y":60,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2231,7 +2320,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: status {{ "{{" }}code}}",
               },
             ],
-            "id": 14,
+            "id": 16,
           },
           {
             "type": "timeseries",
@@ -2240,7 +2329,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":51,"w":12,"h":9},
+            "gridPos": {"x":12,"y":60,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2272,16 +2361,16 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: event loop",
               },
             ],
-            "id": 15,
+            "id": 17,
           },
         ],
         "title": "Which cache is stale, and why?",
-        "gridPos": {"x":0,"y":17,"w":24,"h":1},
+        "gridPos": {"x":0,"y":26,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 16,
+        "id": 18,
         "panels": [
           {
             "type": "table",
@@ -2327,7 +2416,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":61,"w":24,"h":8},
+            "gridPos": {"x":0,"y":70,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2362,7 +2451,7 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 17,
+            "id": 19,
           },
           {
             "type": "timeseries",
@@ -2371,7 +2460,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeues have fired yet, or no controller reports how late they fire","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":69,"w":24,"h":9},
+            "gridPos": {"x":0,"y":78,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2397,7 +2486,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}, {{ "{{" }}interval}}, p50",
               },
             ],
-            "id": 18,
+            "id": 20,
           },
           {
             "type": "table",
@@ -2451,7 +2540,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":78,"w":24,"h":8},
+            "gridPos": {"x":0,"y":87,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #E","Value #F"]},"alias":"Runs are late by","timeSeries":false}},
@@ -2516,16 +2605,16 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 19,
+            "id": 21,
           },
         ],
         "title": "Are the controllers responding on time?",
-        "gridPos": {"x":0,"y":60,"w":24,"h":1},
+        "gridPos": {"x":0,"y":69,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 20,
+        "id": 22,
         "panels": [
           {
             "type": "timeseries",
@@ -2534,7 +2623,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":87,"w":12,"h":9},
+            "gridPos": {"x":0,"y":96,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2552,7 +2641,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}} queue, {{ "{{" }}priority}}",
               },
             ],
-            "id": 21,
+            "id": 23,
           },
           {
             "type": "timeseries",
@@ -2561,7 +2650,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":87,"w":12,"h":9},
+            "gridPos": {"x":12,"y":96,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2586,7 +2675,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}} queue, p50",
               },
             ],
-            "id": 22,
+            "id": 24,
           },
           {
             "type": "timeseries",
@@ -2595,7 +2684,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":96,"w":24,"h":9},
+            "gridPos": {"x":0,"y":105,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2613,7 +2702,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}, {{ "{{" }}result}}",
               },
             ],
-            "id": 23,
+            "id": 25,
           },
           {
             "type": "timeseries",
@@ -2622,7 +2711,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":105,"w":24,"h":9},
+            "gridPos": {"x":0,"y":114,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2655,16 +2744,16 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}}, in progress",
               },
             ],
-            "id": 24,
+            "id": 26,
           },
         ],
         "title": "Are the queues draining?",
-        "gridPos": {"x":0,"y":86,"w":24,"h":1},
+        "gridPos": {"x":0,"y":95,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 25,
+        "id": 27,
         "panels": [
           {
             "type": "table",
@@ -2703,7 +2792,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":115,"w":24,"h":8},
+            "gridPos": {"x":0,"y":124,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2766,11 +2855,11 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 26,
+            "id": 28,
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":114,"w":24,"h":1},
+        "gridPos": {"x":0,"y":123,"w":24,"h":1},
       },
     ],
   },

@@ -134,7 +134,7 @@ generated: {
         },
         {
           "record": "owner:stalewatch_internal_old:group",
-          "expr": "group by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, sidecar) (\n  last_over_time(stalewatch_finding_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s])\n  < on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\n)",
+          "expr": "group by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, work_name, sidecar) (\n  (last_over_time(stalewatch_finding_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s]) or label_replace(last_over_time(stalewatch_object_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s]), \"owner_name\", \"$1\", \"resource\", \"(.+)\"))\n  < on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\n)",
         },
         {
           "record": "cause:stalewatch_internal_blocked_owners:count",
@@ -343,18 +343,18 @@ generated: {
           {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ "{{" }} $value }}{{ "{{" }} with printf `time() * owner:stalewatch_internal_old:group{{ "{" }}{{ $.clusterLabel }}=%q}` (or $labels.{{ $.clusterLabel }} \"\") | query }} ({{ "{{" }} range $i, $_ := sortByLabel \"owner_name\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} with .Labels.{{ $.namespaceLabel }} }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} .Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}){{ "{{" }} with first . }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}{{ "{{" }} end }}",
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Workloads and types with problems from before Stalewatch was installed: {{ "{{" }} $value }}{{ "{{" }} with printf `time() * owner:stalewatch_internal_old:group{{ "{" }}{{ $.clusterLabel }}=%q}` (or $labels.{{ $.clusterLabel }} \"\") | query }} ({{ "{{" }} range $i, $_ := sortByLabel \"owner_name\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} with .Labels.{{ $.namespaceLabel }} }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} .Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}){{ "{{" }} with first . }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}{{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
-            "description": "They won't alert individually until a run has succeeded. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=stuck\nRunbook: {{ $.runbookUrl }}/StalewatchOldFindings.md",
+            "description": "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=stuck\nRunbook: {{ $.runbookUrl }}/StalewatchOldFindings.md",
             {{- else }}
-            "description": "They won't alert individually until a run has succeeded. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchOldFindings.md",
+            "description": "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchOldFindings.md",
             {{- end }}
             {{- else }}
             {{- if $.statusUrl }}
-            "description": "They won't alert individually until a run has succeeded. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=stuck",
+            "description": "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=stuck",
             {{- else }}
-            "description": "They won't alert individually until a run has succeeded. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}",
+            "description": "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch jobs{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}",
             {{- end }}
             {{- end }}
             {{- if $.statusUrl }}
@@ -541,6 +541,49 @@ generated: {
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchControllerNotAnswering.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+      ],
+    },
+    {
+      "name": "stalewatch.objects",
+      "rules": [
+        {
+          "alert": "StalewatchObjectsFailing",
+          {{- if $.ownerLabels }}
+          "expr": "time() - (\nmax without (label_{{ join ", label_" $.ownerLabels }}) ({{ range $name := $.ownerLabels }}label_replace({{ end }}\n  max by ({{ $.clusterLabel }}, namespace, resource, kind, owners, severity, sidecar, label_{{ join ", label_" $.ownerLabels }}) (\n    label_replace(\n      (\n        stalewatch_object_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n        or last_over_time(stalewatch_object_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s])\n          unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n      ),\n      \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.*)\")\n  ){{ range $name := $.ownerLabels }},\n  \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.+)\"){{ end }})\n>= on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\n)",
+          {{- else }}
+          "expr": "time() - (\nmax by ({{ $.clusterLabel }}, namespace, resource, kind, owners, severity, sidecar) (\n  label_replace(\n    (\n      stalewatch_object_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n      or last_over_time(stalewatch_object_alert_since_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s])\n        unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n    ),\n    \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.*)\")\n)\n>= on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\n)",
+          {{- end }}
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "6m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.kind }} objects are failing{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with printf `time() * stalewatch_object_alert_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=~%q, resource=%q, owners=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \".*\") $labels.resource (or $labels.owners \"\") | query }}{{ "{{" }} with first . }}: {{ "{{" }} .Labels.objects }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}{{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            {{- if $.statusUrl }}
+            "description": "The newest of them began to fail {{ "{{" }} $value | humanizeDuration }} ago. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch controllers {{ "{{" }} $labels.resource }}{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=objects{{ "{{" }} with $labels.namespace }}&namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchObjectsFailing.md",
+            {{- else }}
+            "description": "The newest of them began to fail {{ "{{" }} $value | humanizeDuration }} ago. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch controllers {{ "{{" }} $labels.resource }}{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchObjectsFailing.md",
+            {{- end }}
+            {{- else }}
+            {{- if $.statusUrl }}
+            "description": "The newest of them began to fail {{ "{{" }} $value | humanizeDuration }} ago. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch controllers {{ "{{" }} $labels.resource }}{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=objects{{ "{{" }} with $labels.namespace }}&namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- else }}
+            "description": "The newest of them began to fail {{ "{{" }} $value | humanizeDuration }} ago. Next: {{ "{{" }} with $labels.sidecar }}kubectl -n {{ "{{" }} reReplaceAll \"/(.+):.+\" \" exec deploy/$1\" . }} -c stalewatch -- {{ "{{" }} end }}stalewatch controllers {{ "{{" }} $labels.resource }}{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with $labels.sidecar }} --sidecar http://127.0.0.1:{{ "{{" }} reReplaceAll \".+:\" \"\" . }}{{ "{{" }} end }}",
+            {{- end }}
+            {{- end }}
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=objects{{ "{{" }} with $labels.namespace }}&namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchObjectsFailing.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
@@ -1128,11 +1171,19 @@ generated: {
   "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers","# causes that several owners share."],
   "StalewatchJobsBlocked": ["# Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is","# a controller or a scheduler, the alert carries that component's program_id label."],
   "StalewatchLeaderMissing": ["# Fires if none of a controller's replicas is renewing its lease. It fires even if the lease expired before","# Stalewatch was installed, because the controller is still without a leader."],
-  "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that","# installing Stalewatch doesn't cause a flood of alerts."],
+  "StalewatchOldFindings": [
+    "# Fires if Jobs were stuck or had failed, or custom objects were failing, before Stalewatch was installed.",
+    "# They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.",
+  ],
   "StalewatchCacheLagging": ["# Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred","# twice, recoveries of up to 5 minutes no longer reset the alert's timer."],
   "StalewatchCacheStalled": ["# Fires if a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore.","# Its value is the lag, or -1 after a restore."],
   "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. StalewatchWatchFailing covers the sidecar's own caches","# instead."],
   "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or isn't responding to waiting objects. There is one","# alert per program, at the highest severity among its controllers."],
+  "StalewatchObjectsFailing": [
+    "# Fires if custom objects have been failing for an hour, according to their status. There is one alert per",
+    "# type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering",
+    "# fires instead.",
+  ],
   "StalewatchControllerDown": [
     "# Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the",
     "# healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached",
@@ -1222,7 +1273,7 @@ generated: {
   ],
   "cause:stalewatch_explained:group": ["# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their","# own."],
   "owner:stalewatch_internal_alert_since:min": ["# The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An","# alert continues while a restarted sidecar sees its problem, but has lost its age."],
-  "owner:stalewatch_internal_old:group": ["# The workloads whose trouble began before the installation."],
+  "owner:stalewatch_internal_old:group": ["# The workloads and the types of failing objects whose trouble began before the installation."],
   "cause:stalewatch_internal_blocked_owners:count": ["# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,","# for its team, and a critical cause or kube-scheduler once for the cluster."],
   "controller:stale_sync_skips:total": ["# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of","# the metric, which rate() would drop, so this records the counters."],
   "cache:stalewatch_internal_fresh:max5m": ["# 1 if the sidecar has recently found a program's cache fresh, and otherwise 0. StalewatchStaleSkips reads","# it."],

@@ -238,6 +238,7 @@ function digestIn(json: unknown): Digest {
     if (write !== undefined) check(write, "a write", { managers: "string", at: "time?" });
   }
   if (json["workload"] !== undefined) checkWorkload(json["workload"]);
+  if (json["fault"] !== undefined) check(json["fault"], "a fault", { reason: "string", at: "time?" });
   checkRareFields(json);
   return json as unknown as Digest;
 }

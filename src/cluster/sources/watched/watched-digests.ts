@@ -25,6 +25,8 @@ import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 export interface DigestFilter extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">>, ObjectLimit {
   /** The user's thresholds. Digests keep the labels that these and `selector` select by. */
   readonly thresholds?: ThresholdRules | undefined;
+  /** Digests keep these labels too, so that the alert about a failing object can reach its team. */
+  readonly ownerLabels?: readonly string[];
   readonly selector?: string | undefined;
 }
 
@@ -144,6 +146,7 @@ export class WatchedDigests implements DigestSource {
       await cache.close();
     }
     const keptLabels = [
+      ...(this.#options.ownerLabels ?? []),
       ...thresholds.flatMap(({ labels }) => labels?.keys ?? []),
       ...parseLabelSelector(selector).keys,
     ];

@@ -43,10 +43,19 @@ function machinesIn(namespace: string): string {
 /** Creates what the programs need at their start. */
 export async function createObjects({ raw }: ClusterAccess): Promise<void> {
   await raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", MACHINE_CRD);
+  const ofLicenses = { ...MACHINE_CRD.spec, group: "example.org", names: { kind: "License", plural: "licenses" } };
+  const crd = { metadata: { name: "licenses.example.org" }, spec: ofLicenses };
+  await raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", crd);
   for (const name of NAMESPACES) await raw.post("/api/v1/namespaces", { metadata: { name } });
   for (let index = 0; index < BEATS; index += 1)
     await raw.post("/api/v1/namespaces/beats/configmaps", { metadata: { name: `beat-${index}` } });
   await eventually("the API server has Machines", () => raw.get(machinesIn("machines")), PATIENCE);
+  const licenses = "/apis/example.org/v1/namespaces/shop/licenses";
+  const license = { apiVersion: "example.org/v1", kind: "License", metadata: { name: "trial" } };
+  await eventually("the API server has a License", () => raw.post(licenses, license), PATIENCE);
+  const lastTransitionTime = new Date(Date.now() - 600_000).toISOString();
+  const conditions = [{ type: "Ready", status: "False", reason: "Expired", lastTransitionTime }];
+  await raw.patch(`${licenses}/trial/status`, { status: { conditions } });
 }
 
 export function createMachine(

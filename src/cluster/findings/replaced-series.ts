@@ -1,4 +1,4 @@
-import type { Family, Gauge, LabelValues } from "../library/base/index.ts";
+import type { Family, Gauge, LabelValues } from "../../library/base/index.ts";
 
 export type SeriesLabels = LabelValues<string>;
 

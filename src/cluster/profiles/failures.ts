@@ -1,0 +1,82 @@
+// Describes a failing object for its digest: why it fails, since when, and whether it can still recover.
+import { type Json, omitUndefined } from "../../library/base/index.ts";
+import { scalarText, timestampMs } from "../expressions/index.ts";
+import { conditionsIn, HEALTH, mapIn, type ParsedCondition, phaseIn, wholePhaseIn } from "./conditions.ts";
+import type { Digest } from "./digest.ts";
+import { failureMessage } from "./failure-message.ts";
+import { type Fault, faultIn, isName, unreadinessIn } from "./faults.ts";
+import { mentionsError } from "./meanings.ts";
+
+/**
+ * Matches parts of a message that sound like an error but aren't, such as `error-pages`, `shop/retry`, `0 failed` or
+ * `errors: 0`.
+ */
+const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
+
+type FailureFields = Pick<Digest, "fault" | "failure" | "failureHashes" | "failedAt" | "mayHaveEnded">;
+
+/**
+ * Returns the reason and the message of a failing object, and when the failure began. If no condition has a time, we
+ * use the last status write. A profile may call an object failing in which the conventions find no fault.
+ */
+export function failureIn(json: Json, digest: Digest): FailureFields {
+  const found = faultIn(json) ?? unreadinessIn(json);
+  const { message, error, reason } = mapIn(json, "status");
+  const texts = [found?.message, message, error, reason, found?.name, wholePhaseIn(json)];
+  const { text, hashes } = failureMessage(texts.map(scalarText).find(Boolean) ?? "", digest);
+  const fault = storedFault(found, digest);
+  if (!text) return { fault };
+  const hasError = found?.isError === true || mentionsError(text.replaceAll(NAME_OR_ZERO, " "));
+  const failedAt = hasError && !isFinishedIn(json) ? fault.at : undefined;
+  const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
+  return omitUndefined({ fault, failure: text, failureHashes: hashes, failedAt, mayHaveEnded });
+}
+
+function storedFault(found: Fault | undefined, { wanted, handled, statusWrite }: Digest): NonNullable<Digest["fault"]> {
+  const isOutdated = found?.generation !== undefined && Number(handled) < Number(wanted);
+  return {
+    // The copy does not keep the object in memory.
+    reason: found && isName(found.reason) ? structuredClone(found.reason) : "Failing",
+    ...omitUndefined({ at: found?.at || statusWrite?.at }),
+    ...(isOutdated && { isOutdated }),
+  };
+}
+
+const ENDED = /^(?:Succeeded|Completed?|Finished)$/;
+const END_TIME = /^(?:completionTime(?:stamp)?|completed(?:At)?|finishedAt|stoppedAt|endTime)$/;
+
+/** Whether an object that runs once says that it has succeeded or failed for good, in its phase, a condition or the time of its end. */
+export function isFinishedIn(json: Json): boolean {
+  if (hasEndTime(json) || scalarText(mapIn(json, "status")["terminalState"]) || ENDED.test(phaseIn(json))) return true;
+  return conditionsIn(json).some((condition) => condition.status === "True" && ENDED.test(condition.type));
+}
+
+/** Whether an object shows that its type runs once. The phase `Succeeded` doesn't, because it's also the steady state of some lasting types. */
+export function showsRunIn(json: Json): boolean {
+  const hasEndCondition = conditionsIn(json).some(({ type }) => ENDED.test(type));
+  return hasEndTime(json) || hasEndCondition || /^(?:Completed?|Finished)$/i.test(phaseIn(json));
+}
+
+function hasEndTime(json: Json): boolean {
+  const fields = Object.entries(mapIn(json, "status"));
+  return fields.some(
+    ([key, value]) => END_TIME.test(key) && typeof value === "string" && (timestampMs(value) ?? 0) > 0,
+  );
+}
+
+/**
+ * Whether the failure may be final. `Failed` is the end for a backup or a migration, but a database may show it while
+ * its controller keeps trying.
+ */
+function mayHaveEndedIn(json: Json): boolean {
+  const conditions = conditionsIn(json);
+  const isUnsuccessful = conditions.some(({ type, status }) =>
+    /^(?:Succeeded=False|Failed=True)$/.test(`${type}=${status}`),
+  );
+  return (isUnsuccessful || /^failed/i.test(phaseIn(json))) && !isLongLived(conditions);
+}
+
+/** An object that reports its health, as with `Ready`, can recover from a failure. */
+function isLongLived(conditions: readonly ParsedCondition[]): boolean {
+  return conditions.some(({ type }) => HEALTH.test(type) && !ENDED.test(type));
+}

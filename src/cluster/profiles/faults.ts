@@ -1,0 +1,158 @@
+// Decides whether an object of an unknown type is failing. This is the only definition: the list of failing objects and
+// the controller checks both use it, unless a profile has its own.
+//
+// An object fails if its status reports an error, or if it isn't ready and has no excuse, such as work in progress or
+// being switched off. `Ready=True` is the operator's own summary, so next to it, other False conditions only describe options.
+import { isRecord, type Json, recordsIn } from "../../library/base/index.ts";
+import { scalarText } from "../expressions/index.ts";
+import {
+  AT_WORK,
+  conditionsIn,
+  conditionsOf,
+  isError,
+  isUnhealthy,
+  mapIn,
+  nameOfCondition,
+  type ParsedCondition,
+  phaseIn,
+  wholePhaseIn,
+} from "./conditions.ts";
+import { workIn } from "./conventions.ts";
+import { describesHealth, isBadIfTrue, isErrorType, mentionsError, saysAbsent, saysOff } from "./meanings.ts";
+
+/** What an object's status says is wrong. */
+export interface Fault extends Pick<ParsedCondition, "at" | "generation"> {
+  /** The condition's reason, or else its type or the phase. */
+  readonly reason: string;
+  /** Not masked. May be empty. */
+  readonly message: string;
+  /** Such as `Ready=False (NotFound)`. */
+  readonly name: string;
+  /** False if the object is merely not ready. */
+  readonly isError: boolean;
+}
+
+export function faultIn(json: Json): Fault | undefined {
+  const status = mapIn(json, "status");
+  const own = currentOf(conditionsIn(json));
+  const ready = own.findLast((one) => one.status === "True" && /^ready$/i.test(one.type));
+  const isReady = ready !== undefined || status["ready"] === true;
+  const all = isReady ? own : [...own, ...nestedConditionsOf(status)];
+  // Some controllers only ever append conditions, so an error from before the object became ready is over.
+  const isOver = (one: ParsedCondition): boolean => one.status === "True" && (one.at ?? Infinity) < (ready?.at ?? 0);
+  const error = all.find((one) => isError(one) && !isOver(one)) ?? (isReady ? undefined : all.find(hasErrorReason));
+  if (error) return faultOf(error, true);
+  const unhealthy = all.find(isUnhealthy);
+  const field = errorFieldIn(json, isReady);
+  if (field) return { ...field, ...(unhealthy && { message: unhealthy.message, at: unhealthy.at }) };
+  if (workIn(json) || isSwitchedOff(json)) return undefined;
+  const hasSummary = isReady || own.some((one) => one.status === "True" && /^(?:Available|Healthy)$/.test(one.type));
+  const unready = all.find((one) => (isUnhealthy(one) || (!hasSummary && isUnready(one))) && !isExcused(one));
+  return unready ? faultOf(unready, false) : badHealthIn(status);
+}
+
+/** For an object that a profile calls failing, although the conventions have an excuse for it. */
+export function unreadinessIn(json: Json): Fault | undefined {
+  const condition = conditionsIn(json).find(isUnhealthy);
+  return condition && faultOf(condition, false);
+}
+
+/** Leaves out conditions that the controller didn't touch when it handled a newer generation. */
+function currentOf(conditions: readonly ParsedCondition[]): readonly ParsedCondition[] {
+  const newest = conditions.reduce((max, { generation = 0 }) => Math.max(max, generation), 0);
+  return conditions.filter(({ generation = newest }) => generation === newest);
+}
+
+/** Returns the conditions of parts, such as a route's parents or a Gateway's listeners. A history only has past ones. */
+function nestedConditionsOf(status: Json): readonly ParsedCondition[] {
+  const lists = Object.entries(status).filter(([key]) => key !== "conditions" && !/history/i.test(key));
+  return currentOf(lists.flatMap(([, parts]) => recordsIn(parts).flatMap(conditionsOf)));
+}
+
+function faultOf(condition: ParsedCondition, hasError: boolean): Fault {
+  const { type, status, reason, message, at, generation } = condition;
+  const name = nameOfCondition(condition);
+  const byType = status === "True" ? shortTypeOf(type) : `Not${shortTypeOf(type)}`;
+  return { reason: isName(reason) ? reason : byType, message, name, at, generation, isError: hasError };
+}
+
+/** Removes a vendor's prefix, as in `secrets.example.com/ReadyToSync`. */
+function shortTypeOf(type: string): string {
+  return type.slice(type.lastIndexOf("/") + 1);
+}
+
+/** Whether a text is a name such as `NotFound`. Some operators put a whole message into a reason or a phase. */
+export function isName(text: string): boolean {
+  return /^[a-z][\w-]{0,62}$/i.test(text);
+}
+
+/** Whether a condition of any type reports an error, as `RemoteSynced=False (CreationFailed)` does. */
+function hasErrorReason(condition: ParsedCondition): boolean {
+  const { type, status, reason, severity } = condition;
+  if (severity === "Info" || isErrorType(type) || saysOff(reason)) return false;
+  if (status === "True") return (isBadIfTrue(type) || /^(?:Completed?|Finished)$/.test(type)) && mentionsError(reason);
+  if (isBadIfTrue(type)) return false;
+  // An optional feature is False because something is absent, too.
+  const isWeak = saysAbsent(reason) && !describesHealth(type);
+  return (status === "False" && severity === "Error") || (mentionsError(reason) && !isWeak);
+}
+
+function isUnready({ type, status }: ParsedCondition): boolean {
+  return status === "True" ? isBadIfTrue(type) : /^(?:False|Degraded)$/.test(status) && describesHealth(type);
+}
+
+function isExcused(condition: ParsedCondition): boolean {
+  const { reason, severity } = condition;
+  const isStep = !isUnhealthy(condition) && /(?:InProgress|Pending)$/.test(reason);
+  return severity === "Info" || AT_WORK.test(reason) || isStep || saysOff(reason);
+}
+
+/** Top-level fields that hold an error's text while there is one. `lastError` is missing, because it may be long over. */
+const ERROR_FIELD = /^(?:error|failure)(?:Message|Reason|Description)?$/;
+const STATE_FIELD = /(?:phase|state|status|statuses|health)$/i;
+const GOOD_PHASE = /^(?:ready|running|healthy|active|available|succeeded|completed?|success(?:ful)?|ok)$/i;
+
+function errorFieldIn(json: Json, isReady: boolean): Fault | undefined {
+  const phase = phaseIn(json);
+  if (mentionsError(phase)) return faultOfField(wholePhaseIn(json), true);
+  if (isReady || GOOD_PHASE.test(phase)) return undefined;
+  const status = mapIn(json, "status");
+  const state = statesIn(status).find((value) => isName(value) && mentionsError(value) && !saysAbsent(value));
+  if (state !== undefined) return faultOfField(state, true);
+  const text = Object.entries(status)
+    .map(([key, value]) => ERROR_FIELD.test(key) && (isRecord(value) ? value["message"] : value))
+    .find((value) => value && typeof value === "string");
+  if (typeof text !== "string") return undefined;
+  const message = scalarText(status["failureMessage"]) ?? text;
+  return { ...faultOfField(scalarText(status["failureReason"]) ?? "", true), message };
+}
+
+/** Returns the values of fields such as `clusterStatus` or `health.status`. Fields about an earlier or a wanted state don't count. */
+function statesIn(status: Json, depth: number = 3): readonly string[] {
+  return Object.entries(status).flatMap(([key, value]) => {
+    if (/^(?:last|previous|desired|target)/.test(key)) return [];
+    if (typeof value === "string") return STATE_FIELD.test(key) ? [value] : [];
+    if (!isRecord(value) || depth === 1) return [];
+    return statesIn(value, STATE_FIELD.test(key) ? depth - 1 : 1);
+  });
+}
+
+function faultOfField(value: string, hasError: boolean): Fault {
+  const reason = isName(value) ? value : "Error";
+  return { reason, message: "", name: value || reason, at: undefined, generation: undefined, isError: hasError };
+}
+
+function badHealthIn(status: Json): Fault | undefined {
+  if (status["healthy"] === false) return faultOfField("Unhealthy", false);
+  const value = statesIn(status, 2).find((one) => /^(?:red|unhealthy|unavailable|not.?ready|lost|broken)$/i.test(one));
+  return value === undefined ? undefined : faultOfField(value.replace(" ", ""), false);
+}
+
+/** Whether nobody expects the object to be ready, as with a stopped virtual machine or an application without replicas. */
+function isSwitchedOff(json: Json): boolean {
+  const { replicas, running } = mapIn(json, "spec");
+  const states = [phaseIn(json), ...statesIn(mapIn(json, "status"), 1)];
+  return (
+    replicas === 0 || running === false || states.some(saysOff) || /^(?:Succeeded|Completed?)$/.test(phaseIn(json))
+  );
+}

@@ -1,0 +1,40 @@
+import { CLUSTER, type PanelSpec } from "./panels.ts";
+
+const ROW = "cluster, object_namespace, kind, name, reason, state, controller";
+const MAX_ROWS = 200;
+
+/** The dashboard's namespace variable selects operators, so this table doesn't use it. */
+export const failingObjects: PanelSpec = {
+  type: "table",
+  title: "Failing objects",
+  description: `Custom objects whose status reports a failure, up to ${MAX_ROWS} of the most recent. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers`,
+  unit: "dtdurations",
+  noValue: "No object is known to be failing",
+  queries: [
+    {
+      name: "For",
+      expr: `time() - topk(${MAX_ROWS}, min by (${ROW}) (stalewatch_object_failing_since_timestamp_seconds{${CLUSTER}, state!="finished"}))`,
+    },
+  ],
+  columns: [
+    {
+      heading: "Status",
+      label: "state",
+      width: 90,
+      verdicts: { critical: { color: "red" }, warning: { color: "orange" }, pending: { color: "yellow" } },
+    },
+    { heading: "Namespace", label: "object_namespace", width: 120 },
+    { heading: "Kind", label: "kind", width: 130 },
+    {
+      heading: "Name",
+      label: "name",
+      width: 150,
+      grows: true,
+      links: [{ title: "Read its message", statusPath: "/?show=objects&q={{name}}" }],
+    },
+    { heading: "Reason", label: "reason", width: 180, grows: true },
+    { heading: "For", width: 100 },
+    { heading: "Controller", label: "controller", width: 130 },
+  ],
+  sortBy: { For: "descending" },
+};

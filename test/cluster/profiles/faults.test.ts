@@ -1,0 +1,99 @@
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { allProfiles, profiledType, profileFor, type Profile } from "../../../src/cluster/profiles/index.ts";
+import { trials } from "../../trials.ts";
+
+const WIDGET = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", namespaced: true };
+
+/** Reads `Type=Status/Reason@generation`. */
+function conditions(...texts: string[]) {
+  return texts.map((text) => {
+    const [, type, status, reason, generation] = /^(.+?)=(\w+)(?:\/([^@]+))?(?:@(\d))?$/.exec(text)!;
+    return { type, status, reason, observedGeneration: generation && Number(generation) };
+  });
+}
+
+const having = (...texts: string[]) => ({ conditions: conditions(...texts) });
+
+function digestOf(
+  status: unknown,
+  spec = {},
+  type = WIDGET,
+  profile: Profile | undefined = profileFor(allProfiles(), type),
+) {
+  return profiledType(type, profile).digestOf({ metadata: { name: "a", uid: "a", generation: 2 }, spec, status }, []);
+}
+
+describe("a custom object", () => {
+  // Each failing status has a healthy twin.
+  // prettier-ignore
+  it.each<[string, unknown, unknown]>([
+    ["NotFound", having("Ready=False/NotFound"), having("Ready=False/Provisioning")],
+    ["Error", having("secrets.example.com/ReadyToSync=False/Error"), having("secrets.example.com/ReadyToSync=True/OK")],
+    ["NotDatabaseReady", having("DatabaseReady=False"), having("Ready=True", "DatabaseReady=False")],
+    ["NoBackend", having("BackupReady=False/NoBackend"), having("BackupReady=False/NotConfigured")],
+    ["Stalled", having("Stalled=True"), having("Stalled=False/RetryFailed")],
+    ["NotReady", having("NotReady=True"), having("NotReady=True/Creating")],
+    ["ErrorOccurred", having("ErrorOccurred=True"), having("ErrorReportingEnabled=True")],
+    ["ApplyFailed", having("FolderUpToDate=False/ApplyFailed"), having("Autoscaled=False/ScalerNotFound")],
+    ["ReconcileError", having("Ready=True", "Synced=False/ReconcileError"), having("Ready=True", "Synced=True")],
+    ["ProgressDeadlineExceeded", having("Available=True", "Progressing=False/ProgressDeadlineExceeded"), having("Available=True", "Progressing=False/AsExpected")],
+    ["SyncFailed", having("Ready=True@2", "Synced=False/SyncFailed@2"), having("Ready=True@2", "Synced=False/SyncFailed@1")],
+    ["BackendNotFound", { parents: [having("Accepted=True", "ResolvedRefs=False/BackendNotFound")] }, { history: [having("Ready=False/Failed")] }],
+    ["PortInUse", { listeners: [having("Conflicted=True/PortInUse")] }, { listeners: [having("Conflicted=False/NoConflicts", "Programmed=False/Pending")] }],
+    ["Failed", { phase: "Failed" }, { phase: "Running", nodes: { first: { phase: "Failed" } } }],
+    ["UpdateFailed", { clusterStatus: "UpdateFailed" }, { lastBackupStatus: "Failed" }],
+    ["Degraded", { health: { status: "Degraded" } }, { health: { status: "Missing" } }],
+    ["red", { phase: "Ready", health: "red" }, { phase: "Ready", health: "yellow" }],
+    ["Error", { failureMessage: "no capacity" }, { failureMessage: "", lastError: "no capacity" }],
+    ["Error", { error: { message: "no snapshot class" } }, { error: {} }],
+    ["SomePodsNotReady", having("Available=Degraded/SomePodsNotReady"), having("Available=True")],
+    ["Unhealthy", { healthy: false }, { healthy: true }],
+    ["NoGuest", having("Ready=False/NoGuest"), { ...having("Ready=False/NoGuest"), printableStatus: "Stopped" }],
+    ["NotReady", having("Ready=False/cannot reach https://db, again"), having("Ready=Unknown/Progressing")],
+    ["Denied", { conditions: { Ready: { status: false, reason: "Denied" } } }, { conditions: { Ready: "True" } }],
+    ["Failed", "Failed", "Ready"],
+  ])("fails with %s if its status is %j, but not if it is %j", (reason, failing, healthy) => {
+    expect(digestOf(failing)).toMatchObject({ state: "failing", fault: { reason } });
+    expect(digestOf(healthy)).toMatchObject({ state: "active" });
+    expect(digestOf(healthy).fault).toBeUndefined();
+  });
+
+  it.each([{ replicas: 0 }, { running: false }, { suspend: true }])("isn't expected to be ready with %j", (spec) => {
+    expect(digestOf(having("Ready=False/NoPods"), spec).fault).toBeUndefined();
+  });
+
+  it("fails by the conventions beside a built-in profile, but only by a user's own test", () => {
+    const certificate = { ...WIDGET, group: "cert-manager.io", kind: "Certificate", resource: "certificates" };
+    const status = having("Ready=False/ConfigError@2");
+    expect(digestOf(status, {}, certificate).fault?.reason).toBe("ConfigError");
+    const profile = { ...WIDGET, failing: ["status.broken"] };
+    expect(digestOf(status, {}, WIDGET, profile).fault).toBeUndefined();
+    expect(digestOf({ broken: true }, {}, WIDGET, profile).fault?.reason).toBe("Failing");
+  });
+
+  it("may have a status of any shape", async () => {
+    const key = fc.constantFrom(
+      "conditions",
+      "phase",
+      "parents",
+      "type",
+      "status",
+      "reason",
+      "lastTransitionTime",
+      "error",
+    );
+    const { value } = fc.letrec((tie) => ({
+      value: fc.oneof(
+        { maxDepth: 4 },
+        fc.constantFrom<unknown>(null, 0, true, "Ready", "False", "Failed", "soon"),
+        fc.array(tie("value"), { maxLength: 3 }),
+        fc.dictionary(key, tie("value")),
+      ),
+    }));
+    await fc.assert(
+      fc.property(value, (status) => /^[\w-]+$/.test(digestOf(status).fault?.reason ?? "None")),
+      { numRuns: trials({ quick: 300, full: 5_000 }) },
+    );
+  });
+});
