@@ -30,7 +30,7 @@ function metricsPage(): string {
 }
 
 describeReal("the templates of the alerts", ["prometheus"], () => {
-  it("send at most 400 queries per evaluation for 200 firing alerts", async ({ annotate }) => {
+  it("send one query per evaluation for each of 200 firing alerts", async ({ annotate }) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "stalewatch-queries-"));
     const log = join(folder.path, "queries.log");
     const page = metricsPage();
@@ -60,8 +60,7 @@ describeReal("the templates of the alerts", ["prometheus"], () => {
     const ofTemplates = evaluation.length - rules.length;
     await annotate(`${ofTemplates} queries`);
     expect(await firing()).toBe(JOBS);
-    expect(ofTemplates).toBeGreaterThanOrEqual(JOBS);
-    expect(ofTemplates).toBeLessThanOrEqual(2 * JOBS);
+    expect(ofTemplates).toBe(JOBS);
   });
 });
 
