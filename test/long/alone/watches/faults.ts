@@ -53,6 +53,9 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     prepare: (scene) => scene.each((program) => Promise.all([program.create("outdated"), program.create("ghost")])),
     async cause(scene) {
       const { raw } = scene.cluster;
+      // A quiet cache may open a trial watch just now, which would deliver the events that are meant to be lost.
+      await scene.each((program) => program.create("before"));
+      await pause(2_000);
       freeze(scene);
       await scene.each(({ widgets }) => raw.patch(`${widgets}/outdated`, { metadata: { labels: { updated: "yes" } } }));
       await scene.each(({ widgets }) => raw.delete(`${widgets}/ghost`));
