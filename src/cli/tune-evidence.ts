@@ -10,7 +10,12 @@ const CONCLUSIVE_LIMITS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu
 export function adviceEvidence(advice: Recommendation): Evidence {
   const { state, decision, limit, remedy, missing, verdict } = advice;
   const missesBudget = state !== null && (limit === "call-budget" || remedy === "limit-calls");
-  const isAnswered = keepsUp(advice) || decision !== "not-enough-data" || CONCLUSIVE_LIMITS.has(limit) || missesBudget;
+  const isAnswered =
+    keepsUp(advice) ||
+    decision !== "not-enough-data" ||
+    CONCLUSIVE_LIMITS.has(limit) ||
+    missesBudget ||
+    remedy === "repair";
   return {
     hasProblem: needsChange(advice) || state === "impaired" || limit !== null,
     unknowns: isAnswered ? [] : missing.length > 0 ? missing : [verdict ?? "there is not enough data"],
@@ -30,8 +35,6 @@ function keepsUp({ state }: Recommendation): boolean {
   return state === "keeps-up" || state === "busy" || state === "idle";
 }
 
-/** A backlog in which no reconcile finishes counts too, even if there's no remedy for it. */
-export function needsChange({ state, remedy, load }: Recommendation): boolean {
-  const isStalled = state === "catching-up" && load?.reconcilesPerSecond === 0 && load.isBacklogged;
-  return state !== null && (remedy !== null || state === "overloaded" || isStalled);
+export function needsChange({ state, remedy }: Recommendation): boolean {
+  return state !== null && (remedy !== null || state === "overloaded");
 }

@@ -4,10 +4,20 @@
 // limit, even if its workers are mostly idle. We recognize the counters of a few popular frameworks, and --calls-query
 // covers the rest.
 import { messageOf, oneLine, StalewatchError } from "../library/base/index.ts";
-import type { MeasuredCalls, Pressure, Program } from "../library/tuning/index.ts";
+import type { CallCounter, MeasuredCalls, Pressure, Program } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { around, type SeriesReader } from "./reader.ts";
-import { intervalOf, lastHour, presentSteps, type QueueScrape, type QueueStep, stepsOf, total } from "./steps.ts";
+import {
+  HOUR,
+  intervalOf,
+  lastHour,
+  presentSteps,
+  type ProcessCounter,
+  type QueueScrape,
+  type QueueStep,
+  stepsOf,
+  total,
+} from "./steps.ts";
 
 interface CloudCounter {
   readonly metric: string;
@@ -21,6 +31,7 @@ const CLOUD_COUNTERS: readonly CloudCounter[] = [
   { metric: "ack_outbound_api_requests_total", parts: "service, exported_service, op_type, op_id", program: "ack" },
   // Despite its name, this counts every request that got a response, including a 429.
   { metric: "azure_successful_requests_total", parts: "requestType, responseCode", program: "azure-service-operator" },
+  { metric: "aws_api_calls_total", parts: "service, exported_service, operation, status_code, error_code" },
   { metric: "upjet_resource_external_api_calls_total", parts: "service, exported_service" },
   { metric: "externalsecret_provider_api_calls_count", parts: "provider, call, status" },
 ];
@@ -44,12 +55,7 @@ export async function readCloudCalls(
   points: number,
   expression: string | undefined,
 ): Promise<CloudCalls | undefined> {
-  const names = `__name__=~"${CLOUD_COUNTERS.map(({ metric }) => metric).join("|")}"`;
-  const grouping = [...reader.identity, "__name__"].join(", ");
-  const present = await reader.instant(
-    around(reader.processMetric("", names), (all) => `count by (${grouping}) (${all})`),
-  );
-  const known = CLOUD_COUNTERS.find(({ metric }) => present.some(({ labels }) => labels["__name__"] === metric));
+  const known = await findCounter(reader);
   if (expression !== undefined) {
     const samples = await readExpression(reader, points, expression);
     const series = reader.replicas.map(({ labels }) => ({ labels, samples }));
@@ -58,6 +64,13 @@ export async function readCloudCalls(
   if (!known) return undefined;
   const series = await reader.history({ ...reader.processMetric(known.metric), parts: known.parts }, points);
   return { source: known.metric, series, isOfProcess: true, program: known.program };
+}
+
+async function findCounter(reader: SeriesReader): Promise<CloudCounter | undefined> {
+  const count = (promql: string): string => `count by (${reader.identity.join(", ")}) (${promql})`;
+  for (const counter of CLOUD_COUNTERS)
+    if ((await reader.instant(around(reader.processMetric(counter.metric), count))).length > 0) return counter;
+  return undefined;
 }
 
 /**
@@ -108,23 +121,24 @@ export function measureCalls(
   const steps = pressure?.isOverloaded ? hour.slice(-Math.round(pressure.seconds / stepSeconds)) : hour;
   if (steps.length < presentSteps(stepSeconds)) return undefined;
   const counts = (name: keyof QueueStep): readonly number[] => steps.flatMap((step) => step[name] ?? []);
-  const counted = steps.filter(({ cloudCalls }) => cloudCalls !== undefined);
-  const reconciles = Math.max(
-    total(counted, "reconciles"),
-    cloud?.isOfProcess ? total(counted, "processReconciles") : 0,
-  );
+  const counter = (name: ProcessCounter, source: string, isOfProcess: boolean): CallCounter | undefined => {
+    const counted = steps.filter((step) => step[name] !== undefined);
+    if (counted.length === 0) return undefined;
+    const reconciles = Math.max(total(counted, "reconciles"), isOfProcess ? total(counted, "processReconciles") : 0);
+    return {
+      source,
+      counts: counts(name),
+      perReconcile: reconciles > 0 ? total(counted, name) / reconciles : undefined,
+    };
+  };
+  const { reconciles: all = 0, requestedRequeues: requested = 0 } = life.at(-1) ?? {};
+  const isYoung = life.length * stepSeconds < HOUR;
   return {
     stepSeconds,
+    awaitsRequeues: isYoung && requested >= all / 2 && total(hour, "requestedRequeues") < requested / 4,
     reconciles: counts("reconciles"),
     processReconciles: counts("processReconciles"),
-    apiServer: counts("requests"),
-    cloud:
-      cloud && counted.length > 0
-        ? {
-            source: cloud.source,
-            counts: counts("cloudCalls"),
-            perReconcile: reconciles > 0 ? total(counted, "cloudCalls") / reconciles : undefined,
-          }
-        : undefined,
+    apiServer: counter("requests", "rest_client_requests_total", true),
+    cloud: cloud && counter("cloudCalls", cloud.source, cloud.isOfProcess),
   };
 }

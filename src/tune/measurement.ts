@@ -7,6 +7,7 @@ import { exactDuration, roundedDuration } from "../library/base/index.ts";
 import { type CountedWork, type Inputs, type Measurement, type Pressure, valuesOf } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { measureCalls, readCloudCalls } from "./calls.ts";
+import { readFaults } from "./faults.ts";
 import { measureHistory } from "./history.ts";
 import { findAmbiguity, notesOnReplicas } from "./identity.ts";
 import { hangingWorkersOf, partsOfWork } from "./load.ts";
@@ -49,9 +50,11 @@ export async function measureController(
   const isLibrary = (await readGauges(reader)).resync !== undefined;
   const series = await readSeries(reader, points, isLibrary);
   const refusal = await explainIfUnmeasurable(reader, series);
-  if (refusal) return { inputs: given, missing: [refusal] };
-
   const recentPoints = Math.min(points, Math.max(MIN_SCRAPES, Math.ceil(HOUR / interval) + 1));
+  // A process that keeps crashing may never get far enough to export its queue's metrics.
+  if (refusal)
+    return { inputs: given, missing: [refusal], faults: await readFaults(reader, [], recentPoints, endedSecondsAgo) };
+
   const cloud = await readCloudCalls(reader, recentPoints, scope.callsQuery);
   const recent = {
     ...(await readProcess(reader, recentPoints)),
@@ -60,7 +63,8 @@ export async function measureController(
     cloudCalls: cloud?.series ?? [],
   };
   const replicas = new Map(series.adds.map((adds) => [adds, scrapesOf(adds, series, recent)]));
-  const life = busiestLife([...replicas.values()].flatMap(splitIntoLives));
+  const lives = [...replicas.values()].flatMap(splitIntoLives);
+  const life = busiestLife(lives);
   const instance = instanceWith(life.at(-1), replicas);
   const gauges = await readGauges(reader, instance);
   const estimate = await readEstimate(reader);
@@ -80,6 +84,8 @@ export async function measureController(
   return {
     ...measured,
     ...recentWork,
+    faults: await readFaults(reader, lives, recentPoints, endedSecondsAgo),
+    isReconciling: Boolean(life.at(-1)?.longestRunning),
     loopingObjects: await reader.gauge(reader.controllerMetric("stalewatch_write_loop_objects")),
     slowestSeconds: await reader.gauge(
       around(longestRunning, (promql) => `max_over_time(${promql}[${OVERLOAD_SCRAPES * interval}s])`),

@@ -7,7 +7,6 @@ import {
   assess,
   type Inputs,
   type Measurement,
-  predictOrSimulate,
   type ProcessRecommendation,
   type Situation,
   withProcessPeriod,
@@ -80,7 +79,7 @@ export async function recommendInProcess(
   shared: Inputs,
   options: QueryOptions,
 ): Promise<ProcessRecommendation> {
-  const member = memberOf(controller, measurement);
+  const member = assess(controller, measurement);
   const ranked = withProcessPeriod(member, [member]);
   if (ranked.decision === "not-enough-data" || ranked.syncPeriodSeconds === null) return ranked;
   const process = (await findProcesses(options)).find((queues) => queues.some(({ name }) => name === controller));
@@ -96,12 +95,8 @@ export async function recommendInProcess(
   // We needn't measure a quiet controller, because its upper limit follows from its name and the flags.
   const unmeasured = neighbors
     .filter(({ name }) => quiet.has(name))
-    .map(({ name }) => memberOf(name, { inputs: shared, missing: [] }));
+    .map(({ name }) => assess(name, { inputs: shared, missing: [] }));
   return withProcessPeriod(member, [member, ...measured, ...unmeasured]);
-}
-
-function memberOf(controller: string, measurement: Measurement): Situation {
-  return assess(controller, measurement, predictOrSimulate);
 }
 
 interface MeasuredQueue extends Situation {
@@ -114,11 +109,12 @@ async function measureAll(
   options: QueryOptions,
 ): Promise<readonly MeasuredQueue[]> {
   const measurements = await measureTogether(queues, given, options);
-  return [...measurements].map(([queue, measurement]) => ({ ...memberOf(queue.name, measurement), queue }));
+  return [...measurements].map(([queue, measurement]) => ({ ...assess(queue.name, measurement), queue }));
 }
 
 function byHeadroom(a: RankedController, b: RankedController): number {
-  const headroom = ({ load }: RankedController): number => (load?.endedSecondsAgo === null ? load.headroom : 2);
+  const headroom = ({ load, state }: RankedController): number =>
+    state === "not-working" ? Number.MIN_SAFE_INTEGER : load?.endedSecondsAgo === null ? load.headroom : 2;
   const rate = ({ load }: RankedController): number => load?.reconcilesPerSecond ?? 0;
   const name = ({ controller, labels }: RankedController): string => [controller, ...Object.values(labels)].join(" ");
   return headroom(a) - headroom(b) || rate(b) - rate(a) || name(a).localeCompare(name(b));

@@ -28,6 +28,10 @@ const DELAY = "requeue_delay_seconds";
 const LATENESS = "requeue_lateness_seconds";
 const QUEUE_WAIT = "workqueue_queue_duration_seconds";
 
+function parts(histogram: string): readonly string[] {
+  return [`${histogram}_sum`, `${histogram}_count`];
+}
+
 const CAUSES: Readonly<Record<string, Work["cause"]>> = {
   change: "changes",
   retry: "retries",
@@ -63,14 +67,18 @@ export async function readWork(
     CHANGE_SECONDS,
     REQUEUES,
     LENGTH,
-    `(${DELAY}|${LATENESS})_(sum|count)`,
+    ...parts(DELAY),
+    ...parts(LATENESS),
   ];
   // Use one window that covers any time that we may be asked for, so that all controllers can share the query.
   const recent = (promql: string): string => `${promql}${reader.window(MIN_SCRAPES + 3)}`;
-  const histories = [
-    ...(await reader.instant(around(reader.controllerMetric("", `__name__=~"${names.join("|")}"`), recent))),
-    ...(await reader.instant(around(reader.queueMetric("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), recent))),
-  ].filter(({ labels }) => labels["instance"] === instance);
+  const histories: PromSeries[] = [];
+  // Google's managed Prometheus only accepts exact metric names, so each needs its own query.
+  for (const name of [...names, ...parts(QUEUE_WAIT)]) {
+    const selection = names.includes(name) ? reader.controllerMetric(name) : reader.queueMetric(name);
+    for (const { labels, samples } of await reader.instant(around(selection, recent)))
+      if (labels["instance"] === instance) histories.push({ labels: { ...labels, __name__: name }, samples });
+  }
   const seriesAt = (time: number): readonly PromSeries[] =>
     histories
       .map(({ labels, samples }) => ({ labels, samples: samples.filter(([at]) => Math.abs(at - time) < 0.5) }))

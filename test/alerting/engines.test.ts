@@ -1,6 +1,10 @@
 import { parser } from "@prometheus-io/lezer-promql";
 import { describe, expect, it } from "vitest";
 import { ruleFile } from "../../src/alerting/index.ts";
+import { measureWithPrometheus, type PromQuery, rankControllers } from "../../src/tune/index.ts";
+import { quietQueues } from "../../src/tune/processes.ts";
+import { samplesOf } from "../tune/fake-prometheus.ts";
+import { scrapes } from "../tune/scrapes.ts";
 import { parseQuery } from "./promql.ts";
 import { PORTABLE, shippedQueries } from "./shipped-queries.ts";
 
@@ -57,6 +61,23 @@ describe("rules and dashboards", () => {
     });
     expect(without).toEqual(usual);
   });
+});
+
+it("tune uses only the PromQL that engines share", async () => {
+  const history = scrapes(200, () => ({ adds: 60, workSeconds: 30, depth: 3_000 }));
+  const queries: string[] = [];
+  const query: PromQuery = (promql, at = history.at(-1)?.atSeconds ?? 0) => {
+    queries.push(promql);
+    const samples = samplesOf(promql, at, history);
+    return Promise.resolve(samples.length > 0 ? [{ labels: { name: "orders", pod: "orders-0" }, samples }] : []);
+  };
+  const options = { query, selector: 'job="shop"', historySeconds: 86_400 };
+  await rankControllers({}, options);
+  await quietQueues(options);
+  await measureWithPrometheus("orders", {}, options);
+  await measureWithPrometheus("gone", {}, { ...options, query: (promql) => query(promql, -1_000) });
+  expect(queries.join()).toMatch(/stalewatch_work_seconds_total.*ALERTS.*container_cpu/);
+  expect(queries.flatMap(unsharedIn)).toEqual([]);
 });
 
 it("gives a query no label that an alert may lack without a default, because vmalert has nil for a label that an alert lacks", () => {

@@ -37,14 +37,18 @@ function followed(setup, advice) {
   return { ...setup, intervals: { Drift: longer(setup.intervals.Drift), Health: longer(setup.intervals.Health) } };
 }
 
+const NO_DRIFT = { externalDrift: false };
+
 /** Plain controller-runtime does not export these, so the recommendation may ask for them. */
 async function adviceFor(controller, setup) {
-  const advice = await controller.tune();
+  const advice = await controller.tune(NO_DRIFT);
   if (advice.decision === "change" && advice.guesses.length > 0)
-    return controller.tune({ syncPeriodSeconds: setup.period });
+    return controller.tune({ ...NO_DRIFT, syncPeriodSeconds: setup.period });
   const asks = /--sync-period|--objects/.test([...advice.missing, ...advice.notRuledOut].join());
   const isStuck = advice.limit === "external" || !followed(setup, advice);
-  return asks && isStuck ? controller.tune({ syncPeriodSeconds: setup.period, objects: setup.objects.length }) : advice;
+  return asks && isStuck
+    ? controller.tune({ ...NO_DRIFT, syncPeriodSeconds: setup.period, objects: setup.objects.length })
+    : advice;
 }
 
 const settingsOf = ({ workers, period, intervals }) => [workers, period, intervals.Drift, intervals.Health];
@@ -99,7 +103,12 @@ async function confirmedAdvice(controller, { budget, period, intervals }) {
   const advice = await controller.tune(goals);
   expectAgreement(advice);
   if (advice.guesses.length === 0 && !advice.verdict.includes("--requeue-after")) return advice;
-  return controller.tune({ ...goals, syncPeriodSeconds: period, requeueAfterSeconds: intervals.Drift || undefined });
+  return controller.tune({
+    ...goals,
+    ...NO_DRIFT,
+    syncPeriodSeconds: period,
+    requeueAfterSeconds: intervals.Drift || undefined,
+  });
 }
 
 /** Applies only what the recommendation offers to paste. */
@@ -192,7 +201,8 @@ function fixed(setup, { remedy, checkFirst, ledger, workers }) {
   return remedy === "add-workers" ? { ...setup, workers } : undefined;
 }
 
-const FAULTY = SEEDS.map((seed) => [Object.keys(FAULTS)[seed % 4], seed]);
+/** 93 has a noisy watch that keeps the first list from ever shrinking. */
+const FAULTY = [...new Set([...SEEDS, 93])].map((seed) => [Object.keys(FAULTS)[seed % 4], seed]);
 
 test.each(FAULTY)("following the advice for %s (%i) ends it, and never increases useless work", async (fault, seed) => {
   const random = seededRandom(seed);
@@ -218,4 +228,50 @@ test.each(FAULTY)("following the advice for %s (%i) ends it, and never increases
   expect(setup, story.join("\n")).toBeUndefined();
   expect(states.at(-1).useless, story.join("\n")).toBe(0);
   if (fault === "a slow object") expect(states.at(-1).changeWait, story.join("\n")).toBeLessThan(5);
+});
+
+/** Each breaks a controller that would otherwise be fine or overloaded, and returns the limit that `tune` must name. */
+const BREAKAGES = {
+  "never syncs": (controller, setup, pick) => {
+    controller.run({ ...setup, neverSyncs: true }, pick(2, 5, 30));
+    return "not-started";
+  },
+  deadlocks: (controller, setup, pick) => {
+    const deadlocksAt = pick(0, 3, 20);
+    controller.run({ ...setup, deadlocksAt }, deadlocksAt + pick(4, 7, 30));
+    return "stuck-workers";
+  },
+  crashes: (controller, setup, pick) => {
+    const minutes = pick(1, 4, 12);
+    for (let life = 0; life < 4; life += 1) controller.run({ ...setup, crashes: true }, minutes);
+    return "restarts";
+  },
+  loops: (controller, setup, pick) => {
+    // With more real changes than the workers can do, it would need workers despite its loop.
+    controller.run({ ...setup, objects: setup.objects.map(looping), changesPerSecond: 0.02 }, pick(5, 15, 70));
+  },
+};
+
+const BROKEN = SEEDS.map((seed) => [Object.keys(BREAKAGES)[seed % 4], seed]);
+
+test.each(BROKEN)("a controller that %s (%i) gets nothing to paste", async (breakage, seed) => {
+  const random = seededRandom(2_000 + seed);
+  const pick = (...values) => values[Math.floor(random() * values.length)];
+  const controller = new SimulatedController(random);
+  const setup = {
+    objects: objectsOf(pick(12, 60, 200), pick(0.1, 0.5, 2), "Poll"),
+    intervals: { Poll: pick(0, 30, 60) },
+    workers: pick(1, 2, 10),
+    period: pick(600, 36_000),
+    changesPerSecond: pick(0.5, 1),
+    hasPriorities: pick(true, false),
+    hasPackage: pick(true, false),
+  };
+  const limit = BREAKAGES[breakage](controller, setup, pick);
+  const advice = await controller.tune(pick({}, { ...NO_DRIFT, syncPeriodSeconds: setup.period }));
+  const story = `${JSON.stringify({ ...setup, objects: [setup.objects.length, setup.objects[0].seconds] })}\n${advice.verdict}`;
+  expectAgreement(advice);
+  expect(advice.changes, story).toEqual([]);
+  if (limit) expect(advice, story).toMatchObject({ state: "not-working", limit, apply: null, workers: null });
+  else expect([advice.remedy, ...advice.checkFirst].join(), story).toMatch(/skip-own-writes|hot loop/);
 });

@@ -81,7 +81,11 @@ describe("before the first resync of a controller with go/stalewatch", () => {
   });
 
   it("prints the setting if the period will be too short", async () => {
-    const advice = await tune(started(20), { [PERIOD]: 600, [SECONDS]: 0.25 });
+    const advice = await tune(
+      started(20),
+      { [PERIOD]: 600, [SECONDS]: 0.25 },
+      inputsFrom("flag", { externalDrift: false }),
+    );
     expect(advice).toMatchObject({ decision: "change", limit: "period", isEstimate: true });
     expect(advice.apply).toBe("SyncPeriod: ptr.To(1 * time.Hour)  // controller-runtime's cache.Options");
     expect(advice.inputs.changesPerSecond?.value).toBe(1);

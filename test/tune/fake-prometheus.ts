@@ -21,7 +21,7 @@ export function samplesOf(
   history: readonly QueueScrape[],
 ): readonly (readonly [number, number])[] {
   const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
-  if (/stalewatch_|__name__=~/.test(query)) return [];
+  if (/stalewatch_|^ALERTS|^count by .*_(?:calls|requests)_|^\w+\{.*:\d+s\]$/.test(query)) return [];
   if (/^workqueue_adds_total\{.*\]$/.test(query))
     return history.filter(({ atSeconds }) => atSeconds <= at).map(({ atSeconds, adds }) => [atSeconds, adds]);
   if (query.includes("longest_running")) return [];

@@ -37,11 +37,11 @@ const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<P
 });
 
 function metricOf(promql: string, metrics: Metrics): readonly [string, Metrics[string]] {
-  const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)[{[]/.exec(promql)?.[1] ?? "";
+  const name = /code="(\d+)"|(PATCH)/.exec(promql)?.slice(1).find(Boolean) ?? /(\w+)[{[]/.exec(promql)?.[1] ?? "";
   return [name, (/name=|instance, name\)/.test(promql) ? undefined : metrics[`process ${name}`]) ?? metrics[name]];
 }
 
-/** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code selects among the requests. */
+/** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code or PATCH selects among the requests. */
 function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQuery {
   const metrics = { ...OVERLOADED, ...changes };
   const now = (scrapes - 1) * 30;
@@ -298,13 +298,7 @@ describe("an overloaded controller", () => {
   });
 
   it.each([
-    [
-      17,
-      [
-        expect.stringContaining("rate_limiter_duration_seconds is missing"),
-        expect.stringContaining("A slow API server"),
-      ],
-    ],
+    [17, [expect.stringContaining("A client rate limit of about 17")]],
     [0.5, []],
   ])(
     "without the client's durations and with %d calls per second says what it cannot rule out",
@@ -334,7 +328,11 @@ describe("an overloaded controller", () => {
   });
 
   it.each([
-    [true, "period", { apply: null, recommendedSeconds: 600, guesses: [{ seconds: 120 }] }],
+    [
+      true,
+      "period",
+      { apply: null, recommendedSeconds: 600, guesses: [{ seconds: 120 }, { flag: "--repair-within" }] },
+    ],
     [false, "workers", { apply: expect.stringMatching(/^MaxConcurrentReconciles: /) }],
   ])("with jumps of the adds (%s) is limited by its %s", async (jumps, limit, advice) => {
     const report = await tune(

@@ -47,12 +47,12 @@ describe.each([true, false])("the wait (package: %s)", (hasPackage) => {
   });
 
   it.each([
-    [1, 2],
-    [2, null],
-  ])("behind a blocked worker, of %i, gets %s workers", async (workers, advised) => {
+    [1, "repair"],
+    [2, "set-timeout"],
+  ])("behind a blocked worker, of %i, gets the remedy %s", async (workers, remedy) => {
     const objects = [...objectsOf(20, 0.1, "Poll"), ...objectsOf(1, 7_200)];
     const advice = await ask({ objects, workers, intervals: { Poll: 60 }, minutes: 15, hasPackage });
-    expect(advice).toMatchObject({ remedy: "set-timeout", workers: advised });
+    expect(advice).toMatchObject({ remedy, apply: null });
   });
 
   it("for an object's own reconcile gets no workers", async () => {
@@ -143,6 +143,38 @@ describe("the calls", () => {
   ])("against %j are %s", async (budget, result, remedy) => {
     const advice = await ask({ ...POLLER, hasPackage: true }, { callsQuery, ...budget });
     expect([resultOf(advice, "call-budget"), advice.remedy]).toEqual([result, remedy]);
+  });
+
+  it.each([
+    [1, "missed", "lengthen-interval"],
+    [10, "not-checked", null],
+  ])("to the API server stay in view, and a budget of %d per second is %s", async (budget, result, remedy) => {
+    const advice = await ask({ ...POLLER, countsCalls: true, hasPackage: true }, hourly(3_600 * budget));
+    expect(advice).toMatchObject({ remedy, calls: { basis: "api-server", perSecond: expect.closeTo(1.7, 0) } });
+    expect(resultOf(advice, "call-budget")).toBe(result);
+  });
+
+  it("to the API server don't count against the budget of a program that manages an external system", async () => {
+    const advice = await ask({ ...POLLER, countsCalls: true }, { ...hourly(3_600), externalDrift: true });
+    expect([advice.calls.basis, resultOf(advice, "call-budget")]).toEqual(["api-server", "not-checked"]);
+  });
+
+  it("to the API server are shown beside those to a cloud", async () => {
+    const { calls } = await ask({ ...POLLER, countsCalls: true }, { callsQuery });
+    expect(calls).toMatchObject({ perSecond: expect.closeTo(5, 0), apiServerPerSecond: expect.closeTo(1.7, 0) });
+  });
+
+  it.each([
+    [200, "limit-calls", expect.stringContaining("wait.Jitter")],
+    [400, null, null],
+  ])("of objects in step, against %i per minute, get the remedy %s", async (calls, remedy, apply) => {
+    const perMinute = { callsQuery, callBudgetPerSecond: calls / 60, callBudgetWindowSeconds: 60 };
+    expect(await ask({ ...POLLER, intervals: { Poll: 300 } }, perMinute)).toMatchObject({ remedy, apply });
+  });
+
+  it("don't meet a budget before the first requeues have come back", async () => {
+    const advice = await ask({ ...POLLER, intervals: { Poll: 600 }, minutes: 6 }, { callsQuery, ...hourly(100) });
+    expect(resultOf(advice, "call-budget")).toBe("not-checked");
   });
 
   it("aren't called within the budget on an assumption", async () => {

@@ -16,6 +16,7 @@ const NOISE = "origin=event group= resource=configmaps";
  * Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
  * At each of the minutes in `pushes`, all objects change. Beyond `contendsFrom` running reconciles, each further one slows all of them down.
  * With `cloudCalls`, each reconcile makes that many calls, which the counter of ACK counts if the process `isAck`, and cloud_calls_total otherwise.
+ * If it `neverSyncs`, no worker starts. From the minute `deadlocksAt` on, no reconcile ends. If it `crashes`, it keeps its address across restarts.
  * With `countsCalls`, each reconcile counts as one call to the API server, and the process exports its CPU time.
  */
 class Process {
@@ -109,6 +110,7 @@ class Process {
     const seconds = this.nextCall - this.now + contention * object.seconds * (0.8 + 0.4 * this.random());
     const wait = this.now - since;
     this.observe("workqueue_queue_duration_seconds", wait);
+    if (this.now >= 60 * this.setup.deadlocksAt) return;
     this.after(seconds, () => {
       const labels = `cause=${cause} interval=${cause === "requeue" ? interval : ""}`;
       this.count(`stalewatch_work_reconciles_total ${labels}`);
@@ -150,7 +152,7 @@ class Process {
     for (;;) {
       for (const queue of this.queues) {
         for (const object of queue) {
-          if (this.running >= this.setup.workers) break;
+          if (this.running >= this.setup.workers || this.setup.neverSyncs) break;
           queue.delete(object);
           this.start(object);
         }
@@ -184,6 +186,7 @@ class Process {
       ),
       stalewatch_write_loop_objects: this.objects.filter(({ streak }) => streak >= 12).length,
       workqueue_depth: this.queues[0].size + this.queues[1].size,
+      controller_runtime_active_workers: this.running,
       controller_runtime_max_concurrent_reconciles: this.setup.workers,
       stalewatch_sync_period_seconds: this.setup.period,
       stalewatch_sync_period_estimated_objects: reconciled.length,
@@ -196,6 +199,8 @@ class Process {
 
 export class SimulatedController {
   scrapes = [];
+  /** The labels of the firing alerts. */
+  alerts = [];
 
   constructor(random) {
     this.random = random;
@@ -208,10 +213,11 @@ export class SimulatedController {
   run(setup, minutes = 40) {
     this.setup = setup;
     const process = new Process(setup, this.random);
+    const startedAt = this.scrapes.length * SCRAPE_SECONDS;
     const offset = SCRAPE_SECONDS * this.random();
     for (let at = offset; at < minutes * 60; at += SCRAPE_SECONDS) {
       process.runUntil(at);
-      this.scrapes.push(process.scrape());
+      this.scrapes.push({ ...process.scrape(), ...(setup.crashes && { process_start_time_seconds: startedAt }) });
     }
     const half = this.scrapes.slice(-minutes - 1);
     const work = half.at(-1).workqueue_work_duration_seconds_sum - half[0].workqueue_work_duration_seconds_sum;
@@ -237,7 +243,8 @@ export class SimulatedController {
     const scrape = this.scrapes[index] ?? {};
     if (promql.startsWith("timestamp"))
       return index < 0 ? [] : [{ labels: {}, samples: [[at, index * SCRAPE_SECONDS]] }];
-    const names = /__name__=~"(.*?)"/.exec(promql)?.[1];
+    if (promql.startsWith("ALERTS")) return this.alerts.map((labels) => ({ labels, samples: [[at, 1]] }));
+    const names = /^(\w+)\{[^}]*\}\[\d+s:/.exec(promql)?.[1];
     if (names) {
       const pattern = new RegExp(`^(${names})( |$)`);
       return Object.keys(scrape)

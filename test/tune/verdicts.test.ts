@@ -53,7 +53,13 @@ it.each([
     /Or change the Poll interval from 30s to .* RequeueAfter/,
   ],
   ["a requeue after 5 ms", { ...polling(2, 0.05, 0.005), workers: 4 }, "impaired", "lengthen-interval", /busy loop/],
-  ["a short period", { objects: objectsOf(60, 1), period: 30 }, "overloaded", "lengthen-interval", /SyncPeriod/],
+  [
+    "a short period",
+    { objects: objectsOf(60, 1), period: 30 },
+    "overloaded",
+    "lengthen-interval",
+    /Only a guess: .*--repair-within/,
+  ],
   [
     "a slow object",
     { objects: [...objectsOf(1, 45, "Slow"), ...objectsOf(50, 0.1)], intervals: { Slow: 30 }, changesPerSecond: 0.2 },
@@ -83,7 +89,7 @@ it.each([
   expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   // The JSON has each warning of the text.
   const [, warnings = ""] =
-    /Check first: (.*?) (Set:|Change the|Only if|Not ruled out|Whether the sync|The sync period)/.exec(
+    /Check first: (.*?) (Set:|Change the|Only if|Only a guess|Not ruled out|Whether the sync|The sync period)/.exec(
       textOf(advice),
     ) ?? [];
   expect(warnings).toBe(advice.checkFirst.map((check) => `- ${check}`).join(" "));
@@ -95,8 +101,8 @@ describe.each([
 ])("with %s", (_, setup, dropped) => {
   it("a hot loop gets the way to tell it from real changes, and no more workers than objects", async () => {
     const advice = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
-    expect(advice.workers).toBe(12);
-    expect(textOf(advice)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, change/);
+    expect(advice).toMatchObject({ apply: null, changes: [], conditionalChanges: [{ from: 4, to: 12 }] });
+    expect(textOf(advice)).toMatch(/just like a hot loop.*"kubectl get .* Only if there is no hot loop, change/);
   });
 
   it("a calm controller gets no such warning", async () => {
@@ -145,7 +151,7 @@ describe("without the client's histograms", () => {
   });
 
   it("any other rate of calls comes with a warning", async () => {
-    expect(textOf(await after(calling(7)))).toMatch(/Not ruled out: .* If its QPS is about 7,/);
+    expect(textOf(await after(calling(7)))).toMatch(/Not ruled out: - A client rate limit of about 7 /);
   });
 
   it("a start that happens to make five calls per second needs no change", async () => {

@@ -18,7 +18,7 @@ import {
 import { proxiedAgents, TransportFailure } from "../../library/kube/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { loginOf, readLogin } from "./prometheus-login.ts";
-import { type QueryResponse, apiUrl, getResponse, LOOPBACK, MAX_RESPONSE_BYTES } from "./query.ts";
+import { type QueryResponse, apiUrl, CutResponse, getResponse, LOOPBACK, MAX_RESPONSE_BYTES } from "./query.ts";
 
 interface ConnectionSettings extends PrometheusSettings {
   readonly prometheus: string;
@@ -109,6 +109,7 @@ function problemOf(error: unknown): string {
 }
 
 function suggestRemedy(error: unknown, { protocol, hostname }: URL): string {
+  if (error instanceof CutResponse) return TRY_AGAIN;
   if (error instanceof TransportFailure) return "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
   const kind = networkErrorsOf(error)[0]?.kind;
   if (kind === "untrusted") return "set --prometheus-ca-file to the server's CA certificate";
@@ -144,7 +145,7 @@ function parseResult(response: QueryResponse, quote: (text: string) => string): 
     throw failure(
       `rejected a query: ${quote(error)}`,
       errorType === "bad_data"
-        ? `check --prometheus-selector, such as 'job="orders"'`
+        ? `check any --prometheus-selector, such as 'job="orders"', and that the server supports standard PromQL`
         : "check its load; with tune, try a shorter --history",
     );
   }

@@ -15,10 +15,15 @@ export interface QueryResponse {
   readonly isTooLarge: boolean;
 }
 
-/** Rejects like `HttpClient.get`. */
+/** The connection broke after the headers had arrived, so the address and the TLS settings are right. */
+export class CutResponse extends Error {}
+
+/** Rejects like `HttpClient.get`, or with a `CutResponse`. */
 export function getResponse(client: HttpClient, request: HttpGetRequest): Promise<QueryResponse> {
   return client.get(request, async ({ statusCode: status, headers, body }) => {
-    const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1);
+    const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1).catch((error: unknown) => {
+      throw request.signal?.aborted ? error : new CutResponse("the response was cut off", { cause: error });
+    });
     return { url: request.url, status, headers, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };
   });
 }

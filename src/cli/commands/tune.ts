@@ -20,7 +20,6 @@ import {
   assess,
   type Inputs,
   inputsFrom,
-  predictOrSimulate,
   recommend,
   type Recommendation,
   type Situation,
@@ -58,7 +57,11 @@ const queryFlags: Flags<Pick<TuneSettings, "clusterLabel" | "callsQuery">> = {
     "--calls-query PROMQL",
     "PromQL expression for the counters of the controller's calls to an external API, or for their rate()",
     text,
-    { only: "flag", defaultHelp: "the counters of ACK, Azure Service Operator, Upjet and external-secrets" },
+    {
+      only: "flag",
+      defaultHelp:
+        "the counters of ACK, AWS Load Balancer Controller, Azure Service Operator, Upjet and external-secrets",
+    },
   ),
 };
 
@@ -178,7 +181,7 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
 function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation, given: Inputs): Situation {
   const lacking =
     given.objects && given.reconcileSeconds ? { missing: [] } : { missing, waitSeconds: waitSeconds ?? undefined };
-  return assess(controller, { inputs: { ...inputs, ...given }, ...lacking }, predictOrSimulate);
+  return assess(controller, { inputs: { ...inputs, ...given }, ...lacking });
 }
 
 interface Outcome {
@@ -195,7 +198,7 @@ async function recommendOne(
 ): Promise<Outcome> {
   const given = givenInputs(settings);
   if (!options || argument === undefined)
-    return { report: recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }, predictOrSimulate) };
+    return { report: recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }) };
   const names = await controllerNames(argument, options);
   if (names.length > 0 && !names.includes(argument)) throw unknownController(argument, names);
   const measurement = await measureWithPrometheus(argument, given, options);

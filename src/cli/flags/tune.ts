@@ -99,8 +99,8 @@ export const inputFlags: Flags<InputSettings> = {
   callsPerReconcile: input("--calls NUMBER", "API calls per reconcile", amount(0, 1e6)),
   callBudgetPerSecond: input(
     "--call-budget RATE",
-    "how many calls the controller may make to a paid or throttled API: a number per second, or a quota such as " +
-      "1200/h. Without --prometheus, only resyncs and requeues count",
+    "how many calls the controller may make to the API server or to an external API: a number per second, or a " +
+      "quota such as 1200/h. Without --prometheus, only resyncs and requeues count",
     budget,
   ),
   maxWaitSeconds: {
@@ -140,7 +140,8 @@ export const inputFlags: Flags<InputSettings> = {
   externalDrift: toggle(
     "--external-drift",
     "the controller relies on resyncs to find changes outside Kubernetes, such as an edited cloud resource. " +
-      "tune then recommends a longer sync period only if you set --repair-within",
+      "tune then recommends a longer sync period only if you set --repair-within. If it doesn't, set this to false " +
+      "to get a longer period as a setting",
     { only: "flag", defaultHelp: "true for well-known controllers that work this way, such as Crossplane providers" },
   ),
 };

@@ -17,6 +17,9 @@ export const LIMITS: Readonly<Record<Limit, string>> = {
   "first-list": "first list",
   resyncs: "resyncs",
   "slow-reconciles": "slow reconciles",
+  "not-started": "not started",
+  "stuck-workers": "stuck workers",
+  restarts: "restarts",
 };
 
 /** No sentence if nothing is known. */

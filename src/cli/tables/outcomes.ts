@@ -11,10 +11,10 @@ export function describeOutcomes(report: Recommendation): readonly string[] {
     goals.filter((goal) => goal.name === name).map((goal) => describeGoal(goal, report));
   const unmeasured = load ? "Wait: not measured." : "Wait: not measured without --prometheus.";
   const advice = `Calls: not measured. Set ${load ? "--calls-query or --calls" : "--calls"}.`;
-  const uncounted = report.state === "starting" ? "Calls: not measured yet." : advice;
+  const uncounted = report.state === "starting" || report.state === "not-working" ? "Calls: not measured yet." : advice;
   return [
     [wait ? describeWait(wait) : unmeasured, ...about("max-wait")].join(" "),
-    [calls ? describeCalls(calls) : uncounted, ...about("call-budget")].join(" "),
+    [calls ? describeCalls(calls, about("call-budget").length > 0) : uncounted, ...about("call-budget")].join(" "),
     ...(calls?.costs ?? []).map(describeCost),
     ...about("repair-within"),
   ];
@@ -35,17 +35,21 @@ function count(calls: number): string {
   return calls.toLocaleString("en-US", { maximumFractionDigits: 6 });
 }
 
-function describeCalls({ basis, source, seconds, perSecond, peakPerSecond, perHour, perReconcile }: Calls): string {
+function describeCalls(calls: Calls, hasBudget: boolean): string {
+  const { basis, source, seconds, perSecond, peakPerSecond, perHour, perReconcile, apiServerPerSecond } = calls;
   const subject = {
     measured: `Calls in ${source}`,
     given: `Calls, at ${perReconcile} per reconcile`,
-    assumed: `Calls, at ${perReconcile} per reconcile`,
     planned: "Calls of resyncs and requeues",
     "api-server": "Calls to the API server",
   }[basis];
   const span = seconds === null ? "on average" : `over the last ${roundedDuration(seconds)}`;
   const rates = `${count(perSecond)} per second (${count(perHour)} per hour) ${span}, and ${count(peakPerSecond)} per second at the peak`;
-  return `${subject}: ${rates}.${basis === "api-server" ? " Other calls aren't measured without --calls-query." : ""}`;
+  if (basis === "api-server")
+    return `${subject}: ${rates}.${hasBudget ? "" : " Other calls aren't measured without --calls-query."}`;
+  const others =
+    apiServerPerSecond === null ? "" : ` Its process makes ${count(apiServerPerSecond)} per second to the API server.`;
+  return `${subject}: ${rates}.${others}`;
 }
 
 function describeCost({ cause, name, seconds, perHour, alternatives }: CallCost): string {

@@ -8,7 +8,7 @@ import { type Inputs, type Limit, type Load, shownPeriods } from "../../library/
 import { renderTable, titled } from "../output.ts";
 import { headroomOf, LIMITS, percent } from "./load.ts";
 import { needsChange } from "../tune-evidence.ts";
-import { bulleted, renderMissing, wrapped } from "./tune.ts";
+import { bulleted, describeConditional, renderMissing, wrapped } from "./tune.ts";
 import { causeName, describeIntervals, waitText } from "./work.ts";
 
 /** Renders a summary, a row for each controller that needs a change, their settings, and the rest in a few words. */
@@ -32,8 +32,9 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       ...labels.map((name) => one.labels[name] ?? "-"),
       one.limit ? LIMITS[one.limit] : "-",
       load ? worstWaitOf(one) : "-",
-      load ? headroomOf(load) : "-",
+      load && one.state !== "not-working" ? headroomOf(load) : "-",
       typeof load?.errorShare === "number" ? percent(load.errorShare) : "-",
+      callsOf(one),
       largestOf(one),
       durationOf(inputs.syncPeriodSeconds),
       durationOf(inputs.requeueAfterSeconds),
@@ -47,6 +48,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     "WAIT",
     "HEADROOM",
     "ERRORS",
+    "CALLS",
     "LOAD",
     "PERIOD",
     "REQUEUE",
@@ -61,12 +63,14 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     "Before you change anything, add the name of a controller to see its verdict and where its time goes.",
   );
   const settings = controllers.flatMap((one) =>
-    (one.limit || one.remedy === "set-timeout") && one.apply
-      ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)]
-      : [],
+    one.limit && one.apply ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)] : [],
   );
   const caveats = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
-  const checks = all.flatMap((one) => one.checkFirst.map((text) => `${nameOf(one)}: ${text}`));
+  const checks = all.flatMap((one) =>
+    [one.state === "not-working" && one.reasons.slice(-2).join(" "), ...one.checkFirst, describeConditional(one)]
+      .filter(Boolean)
+      .map((text) => `${nameOf(one)}: ${text}`),
+  );
   const guesses = all.filter(isScraped).flatMap((one) => one.guesses.map(({ text }) => `${nameOf(one)}: ${text}`));
   const undecided = rest
     .filter((one) => isScraped(one) && !keepsUp(one))
@@ -82,7 +86,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     bulleted("Not ruled out", caveats),
     bulleted("Not evaluated", unseen),
     bulleted("Note", notes),
-    describeRest(rest.filter(keepsUp), leftOut.length) + next,
+    describeRest(rest.filter(keepsUp), leftOut.length) + describeHog(rest, nameOf) + next,
   ]
     .filter(Boolean)
     .join("\n");
@@ -108,6 +112,30 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
       `${pluralize(leftOut, "queue")} internal to Kubernetes libraries or Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
   ].filter(Boolean);
   return sentences.length > 0 ? wrapped(sentences.join(" ")) : "";
+}
+
+/** Fewer calls per second than this aren't worth a sentence. */
+const MANY_CALLS = 5;
+
+/** A controller that keeps up has no row, however many calls it makes, so this names the one with the most. */
+function describeHog(rest: readonly RankedController[], nameOf: (one: RankedController) => string): string {
+  // The controllers of a process share its calls, so blame the one that reconciles most.
+  const [hog] = rest
+    .filter((one) => isScraped(one) && rateOf(one) >= MANY_CALLS)
+    .toSorted(
+      (a, b) => rateOf(b) - rateOf(a) || (b.load?.reconcilesPerSecond ?? 0) - (a.load?.reconcilesPerSecond ?? 0),
+    );
+  return hog ? wrapped(`Of those that need no change, ${nameOf(hog)} makes the most calls: ${callsOf(hog)}.`) : "";
+}
+
+function rateOf({ calls }: RankedController): number {
+  return Math.max(calls?.perSecond ?? 0, calls?.apiServerPerSecond ?? 0);
+}
+
+/** The calls of its process, such as "12/s" to the API server, or "12/s + 3/s cloud". */
+function callsOf({ calls }: RankedController): string {
+  const apiServer = typeof calls?.apiServerPerSecond === "number" && `${calls.apiServerPerSecond}/s`;
+  return [apiServer, calls?.basis === "measured" && `${calls.perSecond}/s cloud`].filter(Boolean).join(" + ") || "-";
 }
 
 function isScraped({ load }: RankedController): boolean {
@@ -150,10 +178,14 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   "first-list": "use a priority queue",
   resyncs: "use a priority queue",
   "slow-reconciles": "make reconciles shorter",
+  "not-started": "find the cache that hasn't synced",
+  "stuck-workers": "find what blocks the workers",
+  restarts: "find out why it restarts",
 };
 
 function describeRemedy(ranked: RankedController): string | undefined {
   const { decision, limit, staleCaches } = ranked;
+  if (ranked.conditionalChanges.length > 0) return "check for a hot loop first";
   if (decision === "lengthen-interval") return describeIntervals(ranked);
   if (decision === "remove-workers") return `workers: ${ranked.inputs.workers?.value} -> ${ranked.workers}`;
   if (staleCaches.length > 0) return `check the cache of ${staleCaches.join(", ")}: stalewatch lag`;
@@ -165,15 +197,13 @@ function describeRemedy(ranked: RankedController): string | undefined {
  */
 function chooseAdvice(ranked: RankedController): string {
   const { load } = ranked;
+  const remedy = ranked.state === null ? undefined : describeRemedy(ranked);
+  if (remedy) return remedy;
   if (load === null) return `needs: ${firstMissing(ranked)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  const remedy = describeRemedy(ranked);
-  if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "stuck worker")}: set a timeout`;
   if (ranked.askAgainSeconds !== null && ranked.remedy === null)
     return `ask again in ${roundedDuration(ranked.askAgainSeconds)}`;
-  if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1))
-    return "keys are waiting: check for stuck workers";
   const step = ranked.decision === "not-enough-data" ? nextStep(ranked, load) : describeSetting(ranked, load);
   return ranked.isEstimate ? `${step} (estimate)` : step;
 }

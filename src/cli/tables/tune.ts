@@ -35,6 +35,8 @@ export function renderRecommendation(advice: Recommendation, showsDetails = fals
   const { verdict, starvedKeys } = advice;
   if (verdict === null) return renderDetails(advice);
   if (advice.state === null) return [wrapped(verdict), renderLedger(advice), renderDetails(advice)].join("\n");
+  if (advice.state === "not-working" && !showsDetails)
+    return [wrapped(verdict), bullets(describeOutcomes(advice))].join("\n");
   const wait = starvedKeys ? describeWait(advice) : "";
   const period = describePeriod(advice);
   const lacksRemedy = advice.state === "overloaded" && advice.limit === null && advice.missing.length > 0;
@@ -59,11 +61,12 @@ export function renderRecommendation(advice: Recommendation, showsDetails = fals
 function describePeriod(advice: Recommendation): string {
   const { syncPeriodSeconds: today, recommendedSeconds } = advice;
   const periods = shownPeriods(advice);
+  if (advice.isPeriodFixed) return "This program has no sync period to set.";
   if (advice.dropsResyncs) return advice.notes.includes(DROPPED_RESYNCS) ? "" : DROPPED_RESYNCS;
   if (!periods || recommendedSeconds === null) return describeUnratedPeriod(advice);
   const range = `${advice.isEstimate ? "Based on an estimate, any" : "Any"} period from ${periods.range} would do.`;
   if (today === null) return `The current sync period isn't known. ${range}`;
-  if (advice.guesses.some(({ flag }) => flag === "--sync-period")) return range;
+  if (advice.guesses.some(({ flag }) => flag !== "--requeue-after")) return range;
   if (advice.decision !== "keep") return `${describePeriodChange(advice, today, recommendedSeconds)} ${range}`;
   // src/tune/history.ts names a period that it inferred from bursts after the metric that showed them,
   // workqueue_adds_total. If that source gets another name, a guess is printed here as a fact.
@@ -138,12 +141,24 @@ function renderLoad({ load, workerTime }: Recommendation, wait: string): string 
 
 /** The verdict, its causes and the setting. */
 export function renderAdvice(advice: Recommendation): string {
-  return [wrapped(advice.verdict ?? "") + renderLedger(advice), `${headline(advice)}\n${renderSettings(advice)}`].join(
-    "\n",
-  );
+  return [
+    wrapped(advice.verdict ?? "") + renderLedger(advice),
+    `${headline(advice)}\n${renderSettings(advice)}${renderGuesses(advice)}`,
+  ].join("\n");
 }
 
-function renderSettings({ apply, decision, intervals, changes, checkFirst, ledger, isCode }: Recommendation): string {
+/** Names the settings, but leaves their lines out, so that nobody pastes one without the check. */
+export function describeConditional({ conditionalChanges }: Recommendation): string {
+  const changes = conditionalChanges.map((change) => {
+    const name = /^[\w-]+(?=[:=])/.exec(change.apply)?.[0];
+    return name ? `${describeChange(change)} (${name})` : describeChange(change);
+  });
+  return changes.length > 0 ? `Only if there is no hot loop, change ${changes.join(", and ")}.` : "";
+}
+
+function renderSettings(advice: Recommendation): string {
+  const { apply, decision, intervals, changes, checkFirst, ledger, isCode } = advice;
+  if (advice.conditionalChanges.length > 0) return wrapped(describeConditional(advice));
   const isUnsure = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
   const render = (start: string, some: readonly SettingChange[], lines: readonly string[]): string => {
     const how = isCode ? ". Look for a flag in its --help, or set this in Go" : "";
@@ -180,19 +195,22 @@ function renderGuesses({ guesses }: Recommendation): string {
 }
 
 /** The headline when no period is recommended, so the advice is about workers or another limit. */
-function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
+function capacityHeadline(advice: Recommendation): string {
+  const { decision, limit, workers, inputs, shortestSafeSeconds, load } = advice;
   if (decision === "remove-workers")
     return `Workers: ${inputs.workers?.value} -> ${workers}    (more workers made it slower)`;
   if (decision !== "add-workers" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
   const before = inputs.workers?.value;
   if (load && !load.isBacklogged && shortestSafeSeconds === null && workers !== before)
     return `Workers: ${before} -> ${workers}`;
-  const why =
-    shortestSafeSeconds === null && load?.isBacklogged
-      ? "the queue does not drain"
-      : "changing the sync period alone won't help";
+  const why = explainShortage(advice);
   if (workers !== before) return `Workers: ${before} -> ${workers}    (${why})`;
   return `${limit === "workers" ? `Workers: ${before}, which is the maximum` : "Raise the client's rate limit"}    (${why})`;
+}
+
+function explainShortage({ shortestSafeSeconds, load, isPeriodFixed }: Recommendation): string {
+  if (shortestSafeSeconds === null && load?.isBacklogged) return "the queue does not drain";
+  return isPeriodFixed ? "the work leaves too little headroom" : "changing the sync period alone won't help";
 }
 
 function intervalHeadline(advice: Recommendation): string {
@@ -204,6 +222,7 @@ function intervalHeadline(advice: Recommendation): string {
 function headline(report: Recommendation): string {
   const { decision, syncPeriodSeconds: today, recommendedSeconds } = report;
   if (decision === "lengthen-interval") return intervalHeadline(report);
+  if (report.isPeriodFixed && decision === "keep") return "The workers are enough, and there is no sync period to set.";
   const periods = shownPeriods(report);
   if (recommendedSeconds === null || !periods) return capacityHeadline(report);
   if (today === null && report.apply === null && report.guesses.length === 0)
@@ -214,11 +233,13 @@ function headline(report: Recommendation): string {
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
-  if (recommendedSeconds === null || mostObjects === null) return "";
+  if (mostObjects === null) return "";
+  const period = recommendedSeconds === null ? "" : ` at ${exactDuration(recommendedSeconds)}`;
   const requeue = inputs.requeueAfterSeconds?.value;
   const polled = requeue === undefined ? "" : `, if each requeues after ${roundedDuration(requeue)}`;
-  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactDuration(recommendedSeconds)}${polled}.`;
-  const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
+  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")}${period}${polled}.`;
+  const workers =
+    workersNeeded === null || !period ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
   return wrapped(objects + workers);
 }
 

@@ -3,37 +3,40 @@
 // user's `--call-budget`.
 import type { CallCost, Calls } from "./report.ts";
 import { type Periodic, periodicWork, rateOf } from "./demand.ts";
-import type { Values } from "./inputs.ts";
+import { budgetedCalls, type Values } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";
 import { amount } from "./limit.ts";
+import type { CallCounter } from "./outcomes.ts";
 import { cancelsRequeues } from "./period.ts";
 import type { Situation } from "./situation.ts";
 
 /** The calls that count against --call-budget. */
 export interface CallRate {
-  /** `assumed`: nothing says how many calls a reconcile makes. `planned`: there are only flags. */
-  readonly basis: "measured" | "given" | "assumed" | "planned";
+  readonly basis: Calls["basis"];
   readonly perSecond: number;
   readonly peakPerSecond: number;
   /** The highest mean over the time in which the budget is stated, such as an hour. */
   readonly windowPerSecond: number;
 }
 
-/** Undefined if nothing counts the calls, and the user has neither given their number nor a budget. */
+/** Undefined if nothing counts the calls that a budget is about, and the user hasn't given their number. */
 export function findCallRate(situation: Situation): CallRate | undefined {
   const { measurement, inputs, values, settings } = situation;
   const { calls, load } = measurement;
-  const { callsPerReconcile, callBudgetWindowSeconds: window = 1 } = values;
-  if (calls?.cloud) return { basis: "measured", ...summarize(calls.cloud.counts, calls.stepSeconds, window) };
+  const { callsPerReconcile = 0, callBudgetWindowSeconds: window = 1 } = values;
   const isGiven = inputs.callsPerReconcile?.source === "flag";
-  if (callsPerReconcile === undefined || (!isGiven && values.callBudgetPerSecond === undefined)) return undefined;
-  if (!load) return planCallRate(situation, window);
+  if (!load) return isGiven || values.callBudgetPerSecond ? planCallRate(situation, window) : undefined;
   if (!calls) return undefined;
+  if (calls.cloud || !isGiven) {
+    const counter = budgetedCalls(measurement, values);
+    const basis = calls.cloud ? "measured" : "api-server";
+    return counter && { basis, ...summarize(counter.counts, calls.stepSeconds, window) };
+  }
   // Crossplane counts a reconcile that its limiter turns away, and external-secrets one that only follows a status write.
   const most = values.workersLimitRate && load.workers ? load.workers * calls.stepSeconds : Infinity;
   const share = settings.reconcilesTwice ? 0.5 : 1;
   const counts = calls.reconciles.map((count) => Math.min(count * share, most) * callsPerReconcile);
-  return { basis: isGiven ? "given" : "assumed", ...summarize(counts, calls.stepSeconds, window) };
+  return { basis: "given", ...summarize(counts, calls.stepSeconds, window) };
 }
 
 function summarize(counts: readonly number[], stepSeconds: number, windowSeconds = 1): Omit<CallRate, "basis"> {
@@ -75,43 +78,48 @@ export function findOverspending(situation: Situation): "average" | "peak" | und
   const rate = budget === undefined ? undefined : findCallRate(situation);
   if (!rate || budget === undefined) return undefined;
   if (rate.perSecond > budget) return "average";
-  // Unless the calls are counted, a peak of reconciles is too little evidence.
-  return rate.windowPerSecond > budget && rate.basis !== "assumed" ? "peak" : undefined;
+  return rate.windowPerSecond > budget ? "peak" : undefined;
 }
 
-/** Falls back on the calls to the API server. `advised` has the lengths that the plan proposes. */
+/** Evenly spread calls vary by less than this factor between scrapes. */
+const WAVE_FACTOR = 1.5;
+
+/** Whether requeues come in waves. Objects that share one interval stay in step from the first list onward. */
+export function requeuesInStep(situation: Situation): boolean {
+  const rate = findCallRate(situation);
+  const { requeueShare = 0 } = situation.measurement.pressure ?? {};
+  return rate !== undefined && requeueShare >= 0.5 && rate.peakPerSecond > WAVE_FACTOR * rate.perSecond;
+}
+
+/** Reports the calls that a budget is about, or else those to the API server. `advised` has the lengths that the plan proposes. */
 export function reportCalls(situation: Situation, advised: (work: Periodic) => number | undefined): Calls | null {
   const { calls } = situation.measurement;
-  const seconds = calls ? calls.reconciles.length * calls.stepSeconds : null;
-  const rate = findCallRate(situation);
-  if (!rate) {
-    if (!calls?.apiServer.length) return null;
-    const rates = roundRates(summarize(calls.apiServer, calls.stepSeconds));
-    return {
-      basis: "api-server",
-      source: "rest_client_requests_total",
-      seconds,
-      ...rates,
-      perReconcile: null,
-      costs: [],
-    };
-  }
-  const perReconcile = calls?.cloud ? calls.cloud.perReconcile : situation.values.callsPerReconcile;
+  const apiServer = calls?.apiServer && summarize(calls.apiServer.counts, calls.stepSeconds);
+  const budgeted = findCallRate(situation);
+  const rate = budgeted ?? (apiServer && { basis: "api-server" as const, ...apiServer });
+  if (!rate) return null;
+  const counter = counterOf(situation, rate);
+  const perReconcile = counter ? counter.perReconcile : situation.values.callsPerReconcile;
+  const isPriced = rate.basis !== "api-server" || (budgeted && situation.values.callBudgetPerSecond);
   return {
     basis: rate.basis,
-    source: calls?.cloud?.source ?? null,
-    seconds,
-    ...roundRates(rate),
+    source: counter?.source ?? null,
+    seconds: measuredSeconds(situation),
+    perSecond: amount(rate.perSecond),
+    peakPerSecond: amount(rate.peakPerSecond),
+    perHour: amount(3_600 * rate.perSecond),
     perReconcile: perReconcile === undefined ? null : amount(perReconcile),
-    costs: perReconcile ? priceIntervals(situation, perReconcile, advised) : [],
+    costs: perReconcile && isPriced ? priceIntervals(situation, perReconcile, advised) : [],
+    apiServerPerSecond: apiServer ? amount(apiServer.perSecond) : null,
   };
 }
 
-function roundRates({
-  perSecond,
-  peakPerSecond,
-}: Omit<CallRate, "basis">): Pick<Calls, "perSecond" | "peakPerSecond" | "perHour"> {
-  return { perSecond: amount(perSecond), peakPerSecond: amount(peakPerSecond), perHour: amount(3_600 * perSecond) };
+function counterOf({ measurement: { calls } }: Situation, { basis }: CallRate): CallCounter | undefined {
+  return basis === "api-server" ? calls?.apiServer : calls?.cloud;
+}
+
+function measuredSeconds({ measurement: { calls } }: Situation): number | null {
+  return calls ? calls.reconciles.length * calls.stepSeconds : null;
 }
 
 function priceIntervals(

@@ -15,7 +15,7 @@ import type { Situation } from "./situation.ts";
 
 export function planPeriod({ period }: Situation): Plan {
   if (!period) return { remedy: null, limit: null };
-  const remedy = period.seconds === period.today || period.mayShorten ? null : "change-period";
+  const remedy = period.seconds === period.today || period.isLeftAlone ? null : "change-period";
   return { remedy, limit: isTooShort(period) ? "period" : null, periodSeconds: period.seconds };
 }
 
@@ -47,7 +47,7 @@ function exceedsBudget(situation: Situation): boolean {
 
 /** A shorter period is safe only with all the workers that it needs. */
 function periodWith({ bound }: Sizing, { period }: Situation): number | undefined {
-  const isNew = period && !period.range && !period.mayShorten && period.seconds !== period.today;
+  const isNew = period && !period.range && !period.isLeftAlone && period.seconds !== period.today;
   return isNew && bound === undefined ? period.seconds : undefined;
 }
 

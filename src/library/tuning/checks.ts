@@ -40,17 +40,7 @@ export function listChecks(situation: Situation, plan: Plan): readonly string[] 
       !loopingObjects &&
       `No write loop has been detected yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
     (limit === null || limit === "workers") && describeNeedlessWork(situation),
-    ...listPeriodRisks(situation, plan),
   ].filter((text) => text !== false);
-}
-
-function listPeriodRisks({ inputs }: Situation, { remedy, periodSeconds = 0 }: Plan): readonly (string | false)[] {
-  if (remedy === null || periodSeconds <= (inputs.syncPeriodSeconds?.value ?? 0)) return [];
-  return [
-    !inputs.repairWithinSeconds &&
-      inputs.externalDrift?.source === "assumed" &&
-      "If resyncs find drift in an external system, don't lengthen the period yet: set --repair-within or --external-drift.",
-  ];
 }
 
 function addsCapacity({ remedy, qps }: Plan): boolean {
@@ -96,27 +86,35 @@ function isSteady(situation: Situation, { sizing }: Plan): boolean {
 const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 
 /** Useless work and real changes look alike unless a library tells them apart, and more capacity makes useless work worse. */
-export function describeHiddenCause(situation: Situation, plan: Plan): string | false {
+export function findHiddenCause(situation: Situation, plan: Plan): "loop" | "noise" | undefined {
   const { measurement, largest } = situation;
-  const { pressure, loopingObjects } = measurement;
+  const { pressure } = measurement;
   // An entry only has a `name` if a library has attributed the work, and then its cause isn't hidden.
   if (!pressure || !isSteady(situation, plan) || !largest?.causes.includes("changes") || largest.name !== null)
-    return false;
-  const { writesPerSecond } = pressure.process;
+    return undefined;
   // NaN if writes aren't measured, which fails both comparisons below. We then don't suspect a loop on our own, but
-  // still warn about one before adding capacity.
-  const writesPerReconcile = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
-  const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
+  // can't rule one out before adding capacity.
+  const writes = (pressure.process.writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
+  if (addsCapacity(plan)) return writes < FEW_WRITES_PER_RECONCILE ? "noise" : "loop";
+  const isSuspect = writes >= LOOP_WRITES_PER_RECONCILE && pressure.reconcilesPerSecond >= MIN_LOOP_RATE;
+  return plan.remedy === null && isSuspect ? "loop" : undefined;
+}
+
+/** Whether the plan adds capacity that a hot loop would use up. */
+export function mayFeedLoop(situation: Situation, plan: Plan): boolean {
+  return addsCapacity(plan) && findHiddenCause(situation, plan) === "loop";
+}
+
+function describeHiddenCause(situation: Situation, plan: Plan): string | false {
+  const cause = findHiddenCause(situation, plan);
+  if (!cause) return false;
+  const lacking =
+    situation.measurement.loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
   const start = `Without ${lacking}, real changes look just like`;
+  if (cause === "noise")
+    return `${start} a noisy watch. To tell them apart, ${WATCH} for each watched type. If one changes far more often than it needs reconciling, filter that watch instead.`;
   const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH} for the type that it reconciles, and add "-o yaml --show-managed-fields" to see who writes. If it keeps updating objects that nobody edits, skip unchanged writes`;
-  if (!addsCapacity(plan)) {
-    const isSuspect =
-      plan.remedy === null &&
-      writesPerReconcile >= LOOP_WRITES_PER_RECONCILE &&
-      pressure.reconcilesPerSecond >= MIN_LOOP_RATE;
-    return isSuspect && `Nearly every reconcile writes. ${loop}.`;
-  }
-  return writesPerReconcile < FEW_WRITES_PER_RECONCILE
-    ? `${start} a noisy watch. To tell them apart, ${WATCH} for each watched type. If one changes far more often than it needs reconciling, filter that watch instead.`
-    : `${loop} instead, because more capacity would only write more.`;
+  return addsCapacity(plan)
+    ? `${loop} instead, because more capacity would only write more.`
+    : `Nearly every reconcile writes. ${loop}.`;
 }

@@ -5,7 +5,7 @@
 // it.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { Goal, State, ReportedWait } from "./report.ts";
-import { findCallRate, findOverspending } from "./calls.ts";
+import { type CallRate, findCallRate, findOverspending, requeuesInStep } from "./calls.ts";
 import { periodicWork } from "./demand.ts";
 import { amount } from "./limit.ts";
 import { LONGEST_SHARE } from "./period.ts";
@@ -26,7 +26,8 @@ export function judgeGoals(situation: Situation, state: State | null): readonly 
     goals.push({ name: "max-wait", target: maxWaitOf(situation), ...judgeWait(situation, state) });
   if (budget !== undefined) goals.push({ name: "call-budget", target: budget, ...judgeCalls(situation) });
   if (repair !== undefined) goals.push({ name: "repair-within", target: repair, ...judgeRepair(situation, repair) });
-  return goals;
+  const isWorking = state !== "not-working" && !situation.measurement.faults?.stall;
+  return isWorking ? goals : goals.map((goal) => ({ ...goal, ...notChecked("The controller has to work first.") }));
 }
 
 export function reportWait({ measurement: { wait }, values }: Situation): ReportedWait | null {
@@ -64,31 +65,47 @@ function judgeWait(situation: Situation, state: State | null): Judgement {
   return wait.worst ? met() : notChecked("No change has reached a worker.");
 }
 
-/** Judges --call-budget. If we only assume one call per reconcile, the budget can be missed, but never met. */
+const COUNT_CALLS =
+  "Set --calls-query to a counter of the calls that the budget is for, or --calls to their number per reconcile.";
+
+/** Judges --call-budget. The calls to the API server can miss it, but never meet it, because it may be for another API. */
 function judgeCalls(situation: Situation): Judgement {
-  const { measurement, values, workers } = situation;
-  const { callBudgetPerSecond: budget = Infinity, callBudgetWindowSeconds: window = 1 } = values;
+  const { measurement, values } = situation;
+  const { callBudgetPerSecond: budget = Infinity } = values;
   const rate = findCallRate(situation);
-  if (!rate) {
+  if (!measurement.load && !rate)
     return notChecked(
-      measurement.load
-        ? "The calls are measured from three minutes after the first list."
-        : "Set --objects, --reconcile-time, and --sync-period or --requeue-after, or measure the calls with --prometheus.",
+      "Set --objects, --reconcile-time, and --sync-period or --requeue-after, or measure the calls with --prometheus.",
     );
-  }
-  const assumption = "A reconcile is assumed to make one call. Set --calls-query to measure that, or --calls.";
+  if (!rate)
+    return notChecked(
+      measurement.calls
+        ? `Its calls to an external API aren't measured. ${COUNT_CALLS}`
+        : "The calls are measured from three minutes after the first list.",
+    );
+  const isApiServer = rate.basis === "api-server";
+  const scope = isApiServer ? " If the budget is for another API, set --calls-query or --calls." : "";
   const overspending = findOverspending(situation);
-  if (overspending === "average") {
-    const excess = `It makes ${amount(rate.perSecond / budget)} times as many calls.`;
-    return missed(rate.basis === "assumed" ? `${excess} ${assumption}` : excess);
+  if (overspending === "average")
+    return missed(`It makes ${amount(rate.perSecond / budget)} times as many calls.${scope}`);
+  if (overspending === undefined) {
+    if (isApiServer) return notChecked(`Its calls to the API server fit, but no others are measured. ${COUNT_CALLS}`);
+    return measurement.calls?.awaitsRequeues
+      ? notChecked("The objects haven't been requeued yet since the start.")
+      : met();
   }
-  if (overspending === undefined) return rate.basis === "assumed" ? notChecked(assumption) : met();
+  return missed(`${describePeak(situation, rate)}${scope}`);
+}
+
+function describePeak(situation: Situation, rate: CallRate): string {
+  const { workers, values } = situation;
+  const { callBudgetPerSecond: budget = Infinity, callBudgetWindowSeconds: window = 1 } = values;
+  const excess = `The average fits, but the peak is ${amount(rate.windowPerSecond / budget)} times the budget.`;
   const most = Math.floor((workers * budget) / rate.peakPerSecond);
   const fewer = most >= 1 ? `, or run at most ${pluralize(most, "worker")} and accept a longer wait` : "";
   const unit = window === 1 ? " If the quota is per minute or per hour, give it that way, as in 1200/h." : "";
-  return missed(
-    `The average fits, but the peak is ${amount(rate.windowPerSecond / budget)} times the budget. Put a rate limiter in front of those calls${fewer}.${unit}`,
-  );
+  const remedy = requeuesInStep(situation) ? "" : ` Put a rate limiter in front of those calls${fewer}.`;
+  return `${excess}${remedy}${unit}`;
 }
 
 /** Whether some periodic work is frequent enough, or most reconciles requeue at an interval that we don't know. */

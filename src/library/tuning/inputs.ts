@@ -1,9 +1,10 @@
 import { roundedDuration } from "../base/index.ts";
 import type { RecentWaits } from "./cache-limit.ts";
+import type { Faults } from "./faults.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
-import type { MeasuredCalls, MeasuredWait } from "./outcomes.ts";
+import type { CallCounter, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 import type { CountedWork, WorkerIncrease } from "./work.ts";
 
 /** Everything that a recommendation depends on. */
@@ -62,6 +63,7 @@ export interface Measurement {
   readonly drainSeconds?: number | undefined;
   /** Until there is enough history, if that can be foreseen. */
   readonly waitSeconds?: number | undefined;
+  readonly faults?: Faults | undefined;
   readonly load?: MeasuredLoad | undefined;
   readonly pressure?: Pressure | undefined;
   readonly wait?: MeasuredWait | undefined;
@@ -77,6 +79,8 @@ export interface Measurement {
   readonly loopingObjects?: number | undefined;
   /** The longest reconcile that recent scrapes have seen running. */
   readonly slowestSeconds?: number | undefined;
+  /** Whether a reconcile was running at the last scrape. */
+  readonly isReconciling?: boolean | undefined;
   /** The objects that `counted` is about. The inputs may plan for more. */
   readonly exportedObjects?: number | undefined;
   readonly workerIncrease?: WorkerIncrease | undefined;
@@ -99,6 +103,14 @@ export function inputsFrom(source: string, values: { readonly [K in keyof Values
 
 export function valuesOf(inputs: Inputs): Partial<Values> {
   return Object.fromEntries(Object.entries(inputs).map(([name, { value }]) => [name, value]));
+}
+
+/**
+ * Returns the counter that a budget is about. For a program that manages an external system, that's never the API
+ * server's, however many calls it makes there.
+ */
+export function budgetedCalls({ calls, program }: Measurement, values: Partial<Values>): CallCounter | undefined {
+  return calls?.cloud ?? (program || values.externalDrift ? undefined : calls?.apiServer);
 }
 
 const MIN_RECONCILES = 100;

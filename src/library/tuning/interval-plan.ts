@@ -91,10 +91,9 @@ function estimateCeiling({ workerIncrease }: Measurement): number {
 }
 
 /** What repairs in time today must still do so. Resyncs need not, if requeues of all objects do. */
-function longestSeconds({ cause, seconds }: Periodic, values: Partial<Values>, { defaults }: Settings): number {
+function longestSeconds({ cause, seconds }: Periodic, values: Partial<Values>, { period }: Settings): number {
   const { repairWithinSeconds, externalDrift } = values;
-  const isFixed = cause === "resyncs" && defaults?.syncPeriodSeconds !== undefined;
-  if (isFixed) return seconds;
+  if (cause === "resyncs" && !period) return seconds;
   if (repairWithinSeconds === undefined) return cause === "resyncs" && externalDrift ? seconds : DAY;
   if (seconds > repairWithinSeconds) return DAY;
   return cause === "resyncs" ? Math.min(DAY, Math.floor(repairLimitSeconds(values))) : repairWithinSeconds;

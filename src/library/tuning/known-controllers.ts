@@ -1,17 +1,19 @@
 // Knows how well-known programs are configured, so that advice comes as a line that their users can paste.
 //
 // For example, more workers for the `kustomization` queue is `--concurrent=8` in Flux, while an unrecognized operator
-// gets a line of Go. An entry can also supply defaults that metrics don't show, such as the client's rate limit. To add
-// a program, add its queue names to `KNOWN`, and its defaults to docs/reference/tune.md.
+// gets a line of Go. An entry assumes no rate limit and no period, because those change between releases. To add a
+// program, add its queue names to `KNOWN`, and the version that you checked to docs/reference/tune.md.
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Program, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 
-/** How users configure a controller. The functions return a line to paste, or a comment if there is no such setting. */
+/** How users configure a controller. The functions return a line to paste, and are absent if there is no such setting. */
 export interface Settings {
-  readonly period: (duration: string) => string;
+  readonly period?: (duration: string) => string;
   readonly workers: (count: number) => string;
   /** The interval at which it polls. `which` describes the reconciles concerned. Defaults to a line of Go. */
   readonly requeue?: (duration: string, which: string) => string;
+  /** Spreads requeues over time. Absent unless the program is the user's own. */
+  readonly jitter?: string;
   /** Lets changes overtake the first list. Absent if the program has no such setting. */
   readonly priorityQueue?: string;
   /** Ignores updates that keep the generation. Absent unless the program is the user's own. */
@@ -19,11 +21,17 @@ export interface Settings {
   /** The most workers to set, or 0 without such a setting. `reason` is a sentence. */
   readonly mostWorkers?: { readonly count: number; readonly reason: string };
   /** The rate limit of its client, in calls per second. */
-  readonly qps: (rate: number, burst?: number) => string;
+  readonly qps?: (rate: number, burst?: number) => string;
+  /** Current versions don't limit their client, and ignore any flag for that. Only a measured wait shows an older one. */
+  readonly isUnlimited?: boolean;
+  /** Its client's rate limit is this multiple of the workers, and has no setting of its own. */
+  readonly callsPerWorker?: number;
   /** Its client gets these multiples of the rate limit and the burst that the user sets. */
   readonly clientFactors?: { readonly qps: number; readonly burst: number };
   /** What holds unless a flag or a measurement says otherwise. */
   readonly defaults?: Partial<Values>;
+  /** It manages nothing outside Kubernetes, so its resyncs repair no drift. */
+  readonly isInCluster?: boolean;
   /** Each requeue ends with a write to the object, which causes a second reconcile. */
   readonly reconcilesTwice?: boolean;
   /** One setting holds the interval of all objects. Any shorter delay is the program's own. */
@@ -39,6 +47,15 @@ function goDuration(duration: string): string {
   return `${ms / unitMs} * time.${unit}`;
 }
 
+/** client-go creates no client from a QPS without a Burst. */
+function restConfig(rate: number, burst: number = 2 * rate): string {
+  return `QPS: ${rate}, Burst: ${burst}  // client-go's rest.Config`;
+}
+
+function informerPeriod(duration: string): string {
+  return `# Set the resync period of its informers to ${duration}. See the program's --help.`;
+}
+
 /** Kubebuilder generates no flag for any of these. */
 const CONTROLLER_RUNTIME: Settings = {
   isCode: true,
@@ -46,13 +63,13 @@ const CONTROLLER_RUNTIME: Settings = {
   generationFilter: "builder.WithPredicates(predicate.GenerationChangedPredicate{})",
   period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
   workers: (count) => `MaxConcurrentReconciles: ${count}  // controller-runtime's controller.Options`,
-  // client-go creates no client from a QPS without a Burst.
-  qps: (rate, burst = 2 * rate) => `QPS: ${rate}, Burst: ${burst}  // client-go's rest.Config`,
+  jitter: "RequeueAfter: wait.Jitter(interval, 0.5)  // k8s.io/apimachinery/pkg/util/wait; up to 50% longer",
+  qps: restConfig,
 };
 
 const CLIENT_GO: Settings = {
-  qps: CONTROLLER_RUNTIME.qps,
-  period: (duration) => `# Set the resync period of its informers to ${duration}. See the program's --help.`,
+  qps: restConfig,
+  period: informerPeriod,
   workers: (count) => `# Set its workers to ${count}. See the program's --help.`,
 };
 
@@ -89,7 +106,6 @@ function kubeApiFlags(rate: number, burst: number | undefined): string {
   return `--kube-api-qps=${rate}${burst ? ` --kube-api-burst=${burst}` : ""}`;
 }
 
-const CLIENT_DEFAULTS: Partial<Values> = { kubeApiQps: 20, kubeApiBurst: 30 };
 const CLIENT_FACTORS: ReadonlyMap<string, Settings["clientFactors"]> = new Map([
   ["garbage_collector_attempt_to_delete", { qps: 2, burst: 1 }],
   ["namespace", { qps: 20, burst: 100 }],
@@ -103,14 +119,14 @@ function controllerManager(queue: string, name: string, kubernetesMinor: number 
   return {
     period: BUILT_IN.has(queue)
       ? (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`
-      : CLIENT_GO.period,
+      : informerPeriod,
     workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
     // The flags take 32 bits, but the program starts all workers immediately, and each needs memory.
     mostWorkers: { count: 1_000, reason: "For kube-controller-manager, the advice is capped at 1000 workers." },
     qps: (rate, burst) =>
       `${kubeApiFlags(asFlag(rate), burst && asFlag(burst))}  # each controller of kube-controller-manager${share}`,
     ...(clientFactors && { clientFactors }),
-    defaults: CLIENT_DEFAULTS,
+    isInCluster: true,
     ...restrictionsOf(queue, kubernetesMinor),
   };
 }
@@ -125,45 +141,31 @@ function restrictionsOf(queue: string, kubernetesMinor: number | undefined): Par
   if (kubernetesMinor === undefined)
     return { workers: (count) => `# Only with Kubernetes 1.32 or newer: --concurrent-daemonset-syncs=${count}` };
   const reason = `Kubernetes 1.${kubernetesMinor} always has 2 workers for this controller. To set more, upgrade to 1.32 or newer.`;
-  return kubernetesMinor < 32
-    ? { mostWorkers: { count: 0, reason }, defaults: { ...CLIENT_DEFAULTS, workers: 2 } }
-    : {};
+  return kubernetesMinor < 32 ? { mostWorkers: { count: 0, reason }, defaults: { workers: 2 } } : {};
 }
 
-const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
+const EXTERNAL_SECRETS: Settings = {
   requeue: (duration) => `refreshInterval: ${duration}  # at least, in each external-secrets object`,
   workers: (count) => `--concurrent=${count}  # external-secrets`,
   qps: (rate, burst) => `--client-qps=${rate}${burst ? ` --client-burst=${burst}` : ""}  # external-secrets`,
-  defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
+  defaults: { externalDrift: true },
 };
-
-/** These drop resyncs with a predicate, and requeue each object instead. A sync period of 10h must not replace an interval of 5m. */
-function polling(interval: (duration: string) => string): Pick<Settings, "period" | "requeue"> {
-  return {
-    period: () => "# This program has no sync period to set. To tune its interval, pass that as --requeue-after.",
-    requeue: interval,
-  };
-}
 
 const PROGRAMS: Readonly<Record<Program, Settings>> = {
   ack: {
-    ...polling(
-      (duration) =>
-        `--reconcile-default-resync-seconds=${Math.ceil(parseDuration(duration) / 1_000)}  # ACK; a kind with its own interval needs --reconcile-resource-resync-seconds`,
-    ),
+    requeue: (duration) =>
+      `--reconcile-default-resync-seconds=${Math.ceil(parseDuration(duration) / 1_000)}  # ACK; a kind with its own interval needs --reconcile-resource-resync-seconds`,
     workers: (count) => `--reconcile-default-max-concurrent-syncs=${count}  # ACK`,
-    qps: () => "# ACK has no flag for its client's rate limit.",
     hasOneInterval: true,
   },
   "azure-service-operator": {
-    ...polling((duration) => `AZURE_SYNC_PERIOD=${duration}  # Azure Service Operator`),
+    requeue: (duration) => `AZURE_SYNC_PERIOD=${duration}  # Azure Service Operator`,
     workers: (count) => `MAX_CONCURRENT_RECONCILES=${count}  # Azure Service Operator, for every kind`,
-    qps: (rate) => `# Raise its Kubernetes client's rate limit to ${rate}, if your version has such a setting.`,
     hasOneInterval: true,
   },
 };
 
-/** By the name of the queue. Names are not unique, so each line says which program it is for. docs/reference/tune.md lists their defaults. */
+/** By the name of the queue. Names are not unique, so each line says which program it is for. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
     /^machine(set|deployment|pool|healthcheck)?$/,
@@ -171,8 +173,6 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
       period: (duration) => `--sync-period=${duration}  # Cluster API`,
       workers: (count) => `--${name}-concurrency=${count}  # Cluster API`,
       qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # Cluster API`,
-      // Recent versions allow 100 and 200.
-      defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
     }),
   ],
   [
@@ -181,7 +181,8 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
       period: (duration) => `--sync-interval=${duration}  # Crossplane`,
       // Since 2.1, this is an alias of --max-concurrent-reconciles, and limits no rate.
       workers: (count) => `--max-reconcile-rate=${count}  # Crossplane`,
-      qps: crossplaneQps,
+      requeue: (duration) => `--poll-interval=${duration}  # Crossplane`,
+      isUnlimited: true,
     }),
   ],
   [
@@ -189,7 +190,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     () => ({
       period: (duration) => `--sync=${duration}  # Crossplane provider`,
       workers: (count) => `--max-reconcile-rate=${count}  # Crossplane provider`,
-      qps: crossplaneQps,
+      callsPerWorker: 5,
       requeue: (duration) => `--poll=${duration}  # Crossplane provider`,
       hasOneInterval: true,
       defaults: { externalDrift: true, workers: 10, workersLimitRate: true },
@@ -199,25 +200,17 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     /^externalsecret$/,
     () => ({
       ...EXTERNAL_SECRETS,
-      period: (duration) => `refreshInterval: ${duration}  # each ExternalSecret; the sync period is fixed`,
       // Each refresh writes the status.
       defaults: { ...EXTERNAL_SECRETS.defaults, callsPerReconcile: 1 },
       reconcilesTwice: true,
     }),
   ],
-  [
-    /^pushsecret$/,
-    () => ({
-      ...EXTERNAL_SECRETS,
-      period: (duration) => `refreshInterval: ${duration}  # each PushSecret; the sync period is fixed`,
-    }),
-  ],
+  [/^pushsecret$/, () => EXTERNAL_SECRETS],
   [
     /^(cluster)?secretstore$/,
     () => ({
       ...EXTERNAL_SECRETS,
       requeue: (duration) => `--store-requeue-interval=${duration}  # external-secrets`,
-      period: (duration) => `--store-requeue-interval=${duration}  # external-secrets; the sync period is fixed`,
     }),
   ],
   [
@@ -225,7 +218,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     () => ({
       period: (duration) => `syncPeriod: ${duration}  # AWS Load Balancer Controller Helm value`,
       workers: (count) => `--targetgroupbinding-max-concurrent-reconciles=${count}`,
-      qps: () => "# AWS Load Balancer Controller has no limit on calls to the API server.",
+      isUnlimited: true,
       defaults: { externalDrift: true },
     }),
   ],
@@ -235,32 +228,28 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
       period: (duration) => `ARGOCD_RECONCILIATION_TIMEOUT=${duration}`,
       workers: (count) => `--status-processors=${count}  # Argo CD`,
       qps: (rate) => `ARGOCD_K8S_CLIENT_QPS=${rate}`,
-      defaults: { externalDrift: true, kubeApiQps: 50, kubeApiBurst: 100 },
+      defaults: { externalDrift: true },
     }),
   ],
   [
-    /^(kustomization|helmrelease|helmchart|(git|helm|oci)repository)$/,
+    /^(kustomization|helmrelease|helmchart|(git|helm|image|oci)repository)$/,
     () => ({
-      ...polling((duration) => `interval: ${duration}  # at least, in the spec of each Flux object`),
+      requeue: (duration) => `interval: ${duration}  # at least, in the spec of each Flux object`,
       workers: (count) => `--concurrent=${count}  # Flux`,
       qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # Flux`,
+      isUnlimited: true,
     }),
   ],
   [
     /^(certificates-(issuing|key-manager|readiness|request-manager|revision-manager|trigger)|certificaterequests-(approver|issuer-\w+)|(ingress|gateway)-shim)$/,
     () => ({
-      period: () => "# cert-manager's sync period is fixed at 10h.",
       workers: (count) => `--concurrent-workers=${count}  # cert-manager, for each of its controllers`,
       qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # cert-manager`,
-      defaults: { workers: 5, syncPeriodSeconds: 36_000, kubeApiQps: 20, kubeApiBurst: 50 },
+      isUnlimited: true,
+      defaults: { workers: 5 },
     }),
   ],
 ];
-
-/** Crossplane gives its client five calls for each reconcile that it allows. */
-function crossplaneQps(rate: number): string {
-  return `# The client needs a --max-reconcile-rate of at least ${Math.ceil(rate / 5)}.`;
-}
 
 /**
  * Identifies the program. The first match wins: our TypeScript library, recognized by its spread-out resyncs, then a
@@ -280,9 +269,18 @@ export function settingsOf(controller: string, { inputs, kubernetesMinor, progra
 }
 
 /** The line that sets a requeue interval. `name` is null for all of them. */
-export function requeueSetting(duration: string, name: string | null, { requeue }: Settings): string {
+export function requeueSetting(duration: string, name: string | null, { requeue, isCode }: Settings): string {
   const which = name === null ? "each periodic requeue" : `the ${name} interval`;
-  return requeue?.(duration, which) ?? `RequeueAfter: ${goDuration(duration)}  // at least, for ${which}`;
+  if (requeue) return requeue(duration, which);
+  return isCode
+    ? `RequeueAfter: ${goDuration(duration)}  // at least, for ${which}`
+    : `# Wait at least ${duration} for ${which}, if the program's --help has a setting for that.`;
+}
+
+/** Drops a rate limit that the program ignores or can't be given. */
+export function withoutIgnored(inputs: Inputs, { isUnlimited, qps, callsPerWorker }: Settings): Inputs {
+  const { kubeApiQps: _, kubeApiBurst: __, ...others } = inputs;
+  return isUnlimited || !(qps ?? callsPerWorker) ? others : inputs;
 }
 
 /** Replaces the rate limit that the user sets with the one that the controller's client gets. */
@@ -312,18 +310,16 @@ export function perObject(inputs: Inputs, { reconcilesTwice }: Settings): Inputs
   };
 }
 
-/** Explains the rate limits that come with a program, and what is missing to apply them. */
+/** Explains Crossplane's limit on reconciles, and what is missing to apply it. */
 export function limitReasons(values: Values): readonly string[] {
-  const { workersLimitRate, workers, requeueAfterSeconds, kubeApiQps, callsPerReconcile } = values;
+  const { workersLimitRate, workers, requeueAfterSeconds } = values;
   const polls =
     requeueAfterSeconds === undefined
       ? "Polls count toward that limit too: pass their interval as --requeue-after."
       : `That allows for ${pluralize(Math.floor(workers * requeueAfterSeconds), "object")} every ${roundedDuration(requeueAfterSeconds)}, with no margin.`;
-  return [
-    workersLimitRate === true &&
-      `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds in the process. ${polls}`,
-    kubeApiQps !== undefined &&
-      callsPerReconcile === undefined &&
-      `By default, its client makes at most ${kubeApiQps} calls per second. This advice assumes that reconciles only read the cache. If they write, set --calls.`,
-  ].filter((reason) => reason !== false);
+  return workersLimitRate
+    ? [
+        `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds in the process. ${polls}`,
+      ]
+    : [];
 }

@@ -76,7 +76,10 @@ function inferLedger({ load, pressure, counted }: Measurement): Ledger {
     ];
     return { seconds: counted.seconds, isCounted: true, entries: entries.toSorted(byTime) };
   }
-  const parts = pressure?.now?.isListing ? [{ causes: ["first list"] as const, share: 1 }] : (load?.parts ?? []);
+  // A first list shrinks. If keys come back as fast as they're reconciled, something else keeps the queue full.
+  const refills = pressure?.isOverloaded && pressure.addsPerSecond >= 0.9 * pressure.reconcilesPerSecond;
+  const parts =
+    pressure?.now?.isListing && !refills ? [{ causes: ["first list"] as const, share: 1 }] : (load?.parts ?? []);
   const entries = parts.map(({ causes, share }) => ({
     causes,
     name: null,

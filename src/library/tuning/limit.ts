@@ -21,7 +21,10 @@ export type Limit =
   | "requeues"
   | "first-list"
   | "resyncs"
-  | "slow-reconciles";
+  | "slow-reconciles"
+  | "not-started"
+  | "stuck-workers"
+  | "restarts";
 
 /** What a whole process uses, on average. The metrics of the client name no controller. Undefined if it is not exported. */
 export interface ProcessUse {
@@ -140,24 +143,26 @@ const CONFLICT_SHARE = 0.2;
 const FULL_CPU_SHARE = 0.85;
 /** A healthy API server responds to a write within tens of milliseconds. */
 const SLOW_CALL_SECONDS = 0.1;
-/** With fewer calls per reconcile, reconciles read only the cache. */
-const FEW_CALLS = 0.1;
+
+/** What is known about the rate limit of a program's client. */
+export interface ClientLimit {
+  /** As the user has set it. The client may make `qpsFactor` times as many calls per second. */
+  readonly kubeApiQps: number | undefined;
+  readonly qpsFactor: number;
+  readonly isUnlimited: boolean;
+  readonly isSettable: boolean;
+}
 
 /**
- * Returns the first limit that more workers wouldn't remove. The client may make `qpsFactor` times `kubeApiQps` calls
- * per second.
+ * Returns the first limit that more workers wouldn't remove.
  *
  * The order matters. Rejections come before the rate limiter, because raising that limit would cause more of them. The
  * CPU comes before slow calls, because a starved process measures every call as slow.
  */
-export function findObstacle(
-  pressure: Pressure,
-  kubeApiQps: number | undefined,
-  qpsFactor: number,
-): Obstacle | undefined {
+export function findObstacle(pressure: Pressure, client: ClientLimit): Obstacle | undefined {
   return (
     findRejected(pressure) ??
-    findThrottling(pressure, kubeApiQps, qpsFactor) ??
+    findThrottling(pressure, client) ??
     findCpuLimit(pressure) ??
     findSlowCalls(pressure) ??
     findConflicts(pressure)
@@ -175,31 +180,48 @@ function findRejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 
   };
 }
 
-function findThrottling(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor: number): Obstacle | undefined {
+/** If a backlog comes with exactly one of these rates, that is hardly a coincidence. */
+const USUAL_LIMITS: readonly number[] = [5, 20, 50, 100];
+
+/** Returns the given or usual limit that the measured calls match. */
+function findReachedLimit(pressure: Pressure, { kubeApiQps, qpsFactor, isUnlimited }: ClientLimit): number | undefined {
+  const { requestsPerSecond: calls = 0, busyWorkers = 0 } = pressure.process;
+  // The calls of several busy controllers can add up to a usual limit by chance.
+  const usual = pressure.busyWorkers >= busyWorkers / 2 && !isUnlimited ? USUAL_LIMITS : [];
+  // Leader election has a client of its own.
+  return (kubeApiQps === undefined ? usual : [kubeApiQps])
+    .map((qps) => qps * qpsFactor)
+    .find((qps) => calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5);
+}
+
+function findThrottling(pressure: Pressure, client: ClientLimit): Obstacle | undefined {
+  const { kubeApiQps = 0, qpsFactor } = client;
   const { requestsPerSecond: calls } = pressure.process;
   const share = workerTimeOf(pressure).rateLimiter;
-  // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
-  // The calls of several busy controllers can add up to one of those by chance.
-  const defaults = pressure.busyWorkers >= (pressure.process.busyWorkers ?? 0) / 2 ? [5, 20] : [];
-  const reached = (kubeApiQps === undefined ? defaults : [kubeApiQps * qpsFactor]).find(
-    (qps) => calls !== undefined && calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5,
-  );
+  const reached = findReachedLimit(pressure, client);
   // A backlog can get more workers before it counts as an overload, so the limit must be recognized just as early.
   const isBehind = pressure.isOverloaded || pressure.now?.isBehind;
   if (share === null ? reached === undefined || !isBehind : share < THROTTLED_SHARE) return undefined;
   // A key waits only once, so the queue does not show how many calls are wanted.
   const wanted =
-    (calls === undefined ? (kubeApiQps ?? 0) : calls / qpsFactor) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));
+    (calls === undefined ? kubeApiQps : calls / qpsFactor) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));
   // The setting can apply to other controllers too, so it must not fall.
-  const qps = qpsFactor * Math.max(100, Math.ceil(2 * (kubeApiQps ?? 0)), 50 * Math.round(wanted / 50));
+  const qps = qpsFactor * Math.max(100, Math.ceil(2 * kubeApiQps), 50 * Math.round(wanted / 50));
   return {
     limit: "rate-limiter",
     evidence:
       share === null
         ? `The process makes ${reached} calls per second, which is probably its client's rate limit.`
         : `Workers spend ${percent(share)} of their time waiting for the client's rate limiter${calls === undefined ? "" : `, at ${amount(calls)} calls per second`}.`,
-    remedy: `Raise the limit to ${qps} calls per second, if the API server can handle that. More workers would just wait too.`,
-    qps,
+    ...(client.isSettable
+      ? {
+          remedy: `Raise the limit to ${qps} calls per second, if the API server can handle that. More workers would just wait too.`,
+          qps,
+        }
+      : {
+          remedy:
+            "The program has no setting for that limit, so reconcile less often. More workers would just wait too.",
+        }),
   };
 }
 
@@ -249,32 +271,22 @@ function findConflicts({
   };
 }
 
-/** The limits that the metrics neither show nor exclude, each with the metric that would. */
-export function notRuledOut(pressure: Pressure): readonly string[] {
-  const { inLimiter, inRequests, requestsPerSecond: calls } = pressure.process;
-  const makesCalls = calls === undefined || calls >= FEW_CALLS * pressure.reconcilesPerSecond;
+/** The limits that the metrics neither show nor exclude, as far as the user can find out about them. */
+export function notRuledOut(pressure: Pressure, mayHaveRateLimit: boolean): readonly string[] {
+  const { inLimiter, requestsPerSecond: calls = 0, usedCores = 0, throttledShare } = pressure.process;
   const isShared =
     (inLimiter ?? 0) >= THROTTLED_SHARE * pressure.busyWorkers &&
     (workerTimeOf(pressure).rateLimiter ?? 0) < THROTTLED_SHARE;
   return [
-    makesCalls &&
+    mayHaveRateLimit &&
       inLimiter === undefined &&
-      `The client's rate limiter: rest_client_rate_limiter_duration_seconds is missing.${calls === undefined ? "" : ` If its QPS is about ${amount(calls)}, more workers would only wait.`}`,
+      calls > Math.min(...USUAL_LIMITS) &&
+      `A client rate limit of about ${amount(calls)} calls per second. If the program is run with one, set --kube-api-qps.`,
     isShared &&
       "The client's rate limiter: calls are waiting for it, but they may come from other controllers in the process.",
-    makesCalls && inRequests === undefined && "A slow API server: rest_client_request_duration_seconds is missing.",
-    calls === undefined && "Rejections and conflicts: rest_client_requests_total is missing.",
-    ...cpuCaveats(pressure.process),
-  ].filter((text) => text !== false);
-}
-
-function cpuCaveats({ usedCores, cores, throttledShare }: ProcessUse): readonly string[] {
-  if (usedCores === undefined) return ["The CPU: process_cpu_seconds_total is missing."];
-  return [
     usedCores >= 0.1 &&
       throttledShare === undefined &&
-      `A CPU limit: the process uses ${amount(usedCores)} cores, and container_cpu_cfs_throttled_periods_total is missing.`,
-    usedCores >= FULL_CPU_SHARE && cores === undefined && "The CPU: go_sched_gomaxprocs_threads is missing.",
+      `A CPU limit: the process uses ${amount(usedCores)} cores. To check it, scrape the kubelet's container_cpu_cfs_throttled_periods_total.`,
   ].filter((text) => text !== false);
 }
 

@@ -282,17 +282,3 @@ function requeuesPerPeriod(workload: Workload, periodSeconds: number, drainSecon
   }
   return requeues;
 }
-
-/**
- * Whether the formulas are unreliable here. Averages mislead if there are few keys per worker, if waves of requeues run
- * into resyncs, or if two limits are almost equally tight.
- */
-export function needsSimulation(workload: Workload, periodSeconds: number): boolean {
-  const { objects, workers, requeueAfterSeconds = Infinity } = workload;
-  // The simulation has no limit on reconciles, which is the tighter one if they take less than a second.
-  if (workload.workersLimitRate && workload.reconcileSeconds < 1) return false;
-  const client = clientLimit(workload);
-  const tightness = client ? predictDrain(workload, client) / predictDrain(workload, workerLimit(workload)) : 0;
-  const requeues = periodSeconds / requeueAfterSeconds;
-  return objects < 10 * workers || (requeues > 0.8 && requeues < 5) || (tightness > 0.8 && tightness < 1.25);
-}

@@ -33,8 +33,15 @@ export interface MeasuredCalls {
   readonly stepSeconds: number;
   readonly reconciles: readonly number[];
   readonly processReconciles: readonly number[];
-  readonly apiServer: readonly number[];
-  readonly cloud:
-    | { readonly source: string; readonly counts: readonly number[]; readonly perReconcile: number | undefined }
-    | undefined;
+  /** The first list isn't counted, and most of the requeues that it asked for are still to come. */
+  readonly awaitsRequeues: boolean;
+  readonly apiServer: CallCounter | undefined;
+  readonly cloud: CallCounter | undefined;
+}
+
+export interface CallCounter {
+  /** The metric or the expression. */
+  readonly source: string;
+  readonly counts: readonly number[];
+  readonly perReconcile: number | undefined;
 }

@@ -14,15 +14,16 @@ import type { Situation } from "./situation.ts";
 
 export function periodReasons(situation: Situation, period: RatedPeriod, plan: Plan): readonly string[] {
   const { measurement, settings } = situation;
-  const { values, range, seconds, today, mayShorten } = period;
+  const { values, range, seconds, today, isLeftAlone } = period;
   const { isEstimate } = measurement;
+  if (!settings.period) return [...fixedPeriodReasons(period, plan), ...limitReasons(values)];
   return [
     isEstimate === true &&
       `This is an estimate from ${pluralize(values.objects, "object")} and ${roundedDuration(values.reconcileSeconds)} per reconcile, because no resync has been measured.`,
     drainReason(period, measurement.drainSeconds),
     ...(range ? [loadReason(situation, period), benefitReason(values, seconds)] : capacityReasons(period, plan)),
     range !== undefined &&
-      mayShorten &&
+      isLeftAlone &&
       "Keep the current period unless it is below the range. Set --sync-period to have it checked.",
     ...limitReasons(values),
     // At the default period, the program has no such line yet.
@@ -32,18 +33,27 @@ export function periodReasons(situation: Situation, period: RatedPeriod, plan: P
   ].filter((text) => text !== false);
 }
 
-function capacityReasons(period: RatedPeriod, { sizing, qps }: Plan): readonly string[] {
+/** The user can't set the period, so these only speak of the load. */
+function fixedPeriodReasons({ values, range, behavior, seconds }: RatedPeriod, plan: Plan): readonly string[] {
+  const busy = `With ${pluralize(values.workers, "worker")}, it is busy ${percent(behavior.utilization)} of the time.`;
+  if (!range) return [`${busy} It needs ${describeCapacity(values, plan)}.`];
+  return values.requeueAfterSeconds ? [busy, describeShortestRequeue(values, seconds)] : [busy];
+}
+
+function describeCapacity({ workers }: Values, { sizing, qps }: Plan): string {
+  const needed = sizing?.needed ?? workers;
+  const remedies = [needed > workers && `${needed} workers`, qps && `a client rate limit of ${qps} calls per second`];
+  return remedies.filter(Boolean).join(" and ");
+}
+
+function capacityReasons(period: RatedPeriod, plan: Plan): readonly string[] {
+  const { sizing, qps } = plan;
   const { values, seconds } = period;
-  const needed = sizing?.needed ?? values.workers;
   const requeue = longerRequeueSeconds(period);
-  const remedies = [
-    needed > values.workers && `${needed} workers`,
-    qps && `a client rate limit of ${qps} calls per second`,
-  ];
   const alternative =
     requeue && qps ? ` Or requeue less often, with an interval of more than ${roundedDuration(requeue)}.` : "";
   const isCapped = sizing?.bound === "setting" || sizing?.bound === "objects";
-  const enough = `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(seconds)} is safe.${alternative}`;
+  const enough = `With ${describeCapacity(values, plan)}, ${exactDuration(seconds)} is safe.${alternative}`;
   return [
     ...(period.safe > period.longest ? [noPeriodReason(period)] : []),
     // More workers than objects would make nothing safe.
@@ -118,17 +128,18 @@ function workersInstead(values: Values, most: number, today: number): string | f
   return canBeSet && !qps && `With ${workers} workers, ${exactDuration(today)} would be safe.`;
 }
 
+function describeShortestRequeue(values: Values, period: number): string {
+  // The budget treats both alike, so they can change places.
+  const byBudget = budgetSeconds({ ...values, requeueAfterSeconds: period });
+  const safe = Math.ceil(Math.max(1, byBudget, shortestSafeRequeueSeconds(values)));
+  const shortest = Math.min(values.requeueAfterSeconds ?? Infinity, safe);
+  return `With infrequent resyncs, the shortest safe requeue interval is ${roundedDuration(shortest)}.`;
+}
+
 function benefitReason(values: Values, period: number): string {
   const { syncPeriodSeconds: today, recoveredTriggers, historySeconds, requeueAfterSeconds = Infinity } = values;
-  if (requeueAfterSeconds < period) {
-    // The budget treats both alike, so they can change places.
-    const byBudget = budgetSeconds({ ...values, requeueAfterSeconds: period });
-    const shortest = Math.min(
-      requeueAfterSeconds,
-      Math.ceil(Math.max(1, byBudget, shortestSafeRequeueSeconds(values))),
-    );
-    return `If an event is lost, a requeue picks up the change within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter. With infrequent resyncs, the shortest safe requeue interval is ${roundedDuration(shortest)}.`;
-  }
+  if (requeueAfterSeconds < period)
+    return `If an event is lost, a requeue picks up the change within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter. ${describeShortestRequeue(values, period)}`;
   const before = today && today !== period ? ` instead of ${roundedDuration(today / 2)}` : "";
   const found =
     recoveredTriggers === undefined
@@ -139,7 +150,7 @@ function benefitReason(values: Values, period: number): string {
 }
 
 /** What could change the rating of the period, and is not known. */
-export function periodGaps({ inputs, measurement }: Situation): readonly string[] {
+export function periodGaps({ inputs, measurement, settings }: Situation): readonly string[] {
   const isMeasured = Object.values(inputs).some(({ source }) => source !== "flag" && source !== "assumed");
   return [
     !isMeasured &&
@@ -149,7 +160,10 @@ export function periodGaps({ inputs, measurement }: Situation): readonly string[
       "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
     inputs.objects?.source === ROUND_OF_REQUEUES &&
       "The number of objects (--objects). An object is counted twice here if reconciling it causes a write, because that triggers another reconcile.",
-    !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
-    !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
+    !inputs.recoveredTriggers && settings.period !== undefined && "How often events are lost (--recovered-triggers).",
+    !inputs.kubeApiQps &&
+      !settings.isUnlimited &&
+      inputs.resync?.value === "batch" &&
+      "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);
 }

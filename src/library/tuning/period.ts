@@ -8,7 +8,7 @@ import { roundedDuration } from "../base/index.ts";
 import type { Measurement, Values } from "./inputs.ts";
 import { percent } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
-import { type Behavior, type predict, resyncWorkSeconds, shortestSafeSeconds } from "./model.ts";
+import { type Behavior, predict, resyncWorkSeconds, shortestSafeSeconds } from "./model.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 
 export const DAY: number = 24 * 3_600;
@@ -33,8 +33,8 @@ export interface RatedPeriod {
   readonly seconds: number;
   /** The suitable periods. Undefined if `seconds` is only safe with more capacity. */
   readonly range: readonly [number, number] | undefined;
-  /** The controller runs with an unknown period, and nothing requires a shorter one, so no setting is printed. */
-  readonly mayShorten: boolean;
+  /** No setting is printed, because the program has none, or its period is unknown and nothing requires a shorter one. */
+  readonly isLeftAlone: boolean;
   /** Only the tolerance for a load near the target spares further workers. */
   readonly isTolerated: boolean;
 }
@@ -43,25 +43,34 @@ export function ratePeriod(
   values: Values,
   { load, drainSeconds }: Measurement,
   toleratedLoad: number,
-  behaviorOf: typeof predict,
+  isFixed: boolean,
 ): RatedPeriod {
   const today = values.syncPeriodSeconds || undefined;
-  const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
+  const likely = today ?? DEFAULT_PERIOD;
+  const predicted = predict(values, likely);
   // A resync that was measured never to drain overrides the model. And no resync is shorter than one reconcile.
   const behavior = {
     ...predicted,
     drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
     drains: predicted.drains && drainSeconds !== Infinity,
   };
-  const longest = longestSeconds(values);
+  const longest = isFixed ? likely : longestSeconds(values);
   const tolerated = shortestSafeSeconds(values, toleratedLoad);
-  const isTolerated = tolerated <= Math.min(today ?? DEFAULT_PERIOD, longest) && shortestSafeSeconds(values) > longest;
+  const isTolerated = tolerated <= Math.min(likely, longest) && shortestSafeSeconds(values) > longest;
   const safe = Math.max(isTolerated ? tolerated : shortestSafeSeconds(values), values.reconcileSeconds);
-  const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
-  const rated = { values, today, behavior, safe, longest, mayShorten, isTolerated };
-  if (safe <= longest) return { ...rated, ...pickPeriod(rated) };
+  const isLeftAlone = isFixed || (load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY);
+  const rated = { values, today, behavior, safe, longest, isLeftAlone, isTolerated };
+  return { ...rated, ...(isFixed ? keepPeriod(rated) : safe <= longest ? pickPeriod(rated) : pickUnsafePeriod(rated)) };
+}
+
+function keepPeriod({ safe, longest }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
+  return { seconds: longest, range: safe <= longest ? [longest, longest] : undefined };
+}
+
+/** No period is safe, so this is the one to find the capacity for. */
+function pickUnsafePeriod({ today, longest }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
   const seconds = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
-  return { ...rated, seconds, range: undefined };
+  return { seconds, range: undefined };
 }
 
 type Choice = "seconds" | "range";
@@ -101,7 +110,7 @@ export function isTooShort({ today, seconds, range, safe, behavior }: RatedPerio
 }
 
 /** Returns why the period can't be rated. The CLI parses these sentences: see `Measurement.missing`. */
-export function missingForPeriod(values: Partial<Values>): readonly string[] {
+export function missingForPeriod(values: Partial<Values>, isFixed: boolean): readonly string[] {
   const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
   if (objects === 0)
     return ["Some objects. With none, any period works. To plan ahead, set --objects to the number that you expect."];
@@ -112,11 +121,12 @@ export function missingForPeriod(values: Partial<Values>): readonly string[] {
     errorShare > MAX_ERROR_SHARE &&
       `Reconciles that run normally. Overall, ${percent(errorShare)} fail. Fix the errors first. If they are already fixed, set --history to the time since then.`,
     externalDrift === true &&
+      !isFixed &&
       !repairWithinSeconds &&
       !syncPeriodSeconds &&
       "How long drift in the external system may last. Set --repair-within.",
   ].filter((text) => text !== false);
-  return missing.length > 0 ? missing : findConflicts(values as Values);
+  return missing.length > 0 || isFixed ? missing : findConflicts(values as Values);
 }
 
 /** Returns why no number of workers meets the requirements. */

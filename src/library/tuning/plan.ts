@@ -2,13 +2,14 @@
 // words.
 //
 // Suppose that a controller's queue never drains. More workers are the obvious remedy, but they make things worse if
-// its cache is stale, if it's in a write loop, or if its reconciles fail. So `chooseRemedy` rules out such faults
+// it's deadlocked, if it's in a write loop, or if its reconciles fail. So `chooseRemedy` rules out such faults
 // first, then useless work, and only then sizes the capacity (capacity.ts). Even then, something else may be the real
 // limit, such as the CPU (limit.ts).
 import { cacheObstacle } from "./cache-limit.ts";
 import { callsOf, findOverspending } from "./calls.ts";
-import { planCapacity, planPeriod, sizeWorkers } from "./capacity.ts";
+import { planCapacity, planPeriod } from "./capacity.ts";
 import { busyWorkersOf, estimateDemand, workersFor } from "./demand.ts";
+import { findFault } from "./faults.ts";
 import { planIntervals } from "./interval-plan.ts";
 import { isOf, sumOf } from "./ledger.ts";
 import { type Obstacle, findObstacle, percent, type Pressure } from "./limit.ts";
@@ -26,7 +27,12 @@ import {
 } from "./wait.ts";
 
 export function choosePlan(situation: Situation): Plan {
-  const plan = chooseRemedy(situation);
+  const { faults } = situation.measurement;
+  const fault = faults && findFault(faults);
+  if (fault) return { remedy: "repair", limit: fault.limit, obstacle: fault };
+  // It's too early to tell a deadlock from a slow reconcile.
+  if (faults?.stall) return { remedy: null, limit: null };
+  const plan = withSharedSetting(chooseRemedy(situation), situation);
   const { sizing, qps, remedy } = plan;
   // The bounds may leave no worker to add, for example if there's already one per object.
   if (remedy === "add-workers" && qps === undefined && sizing?.workers === situation.workers)
@@ -36,6 +42,14 @@ export function choosePlan(situation: Situation): Plan {
   return overspending === "peak" || (overspending && situation.measurement.load)
     ? { ...plan, remedy: "limit-calls" }
     : plan;
+}
+
+/** If one setting holds both the workers and the client's rate limit, it must be high enough for both. */
+function withSharedSetting(plan: Plan, { settings: { callsPerWorker }, workers: today }: Situation): Plan {
+  if (!plan.qps || !callsPerWorker) return plan;
+  const workers = Math.max(today + 1, plan.sizing?.workers ?? 0, Math.ceil(plan.qps / callsPerWorker));
+  const need = plan.sizing ?? ({ basis: "rate", busyWorkers: today } as const);
+  return { ...plan, sizing: { ...need, needed: workers, workers, bound: undefined } };
 }
 
 /** Faults come first, because they distort every measurement of the load. */
@@ -52,17 +66,8 @@ function chooseRemedy(situation: Situation): Plan {
     planErrors(situation) ??
     (isStart ? planStart(situation) : (planRetreat(situation) ?? planSpinning(situation) ?? planLoad(situation)));
   if (plan.limit !== null) return plan;
-  if (load?.hangingWorkers) return planHanging(situation, plan);
+  if (load?.hangingWorkers) return { remedy: "set-timeout", limit: null };
   return (isStart ? undefined : planWait(situation)) ?? plan;
-}
-
-/**
- * Plans for a worker that's stuck in one reconcile. A rollout may legitimately take an hour, and a restart would only
- * begin it again, so a controller with a single worker also gets a second one.
- */
-function planHanging(situation: Situation, plan: Plan): Plan {
-  const sizing = situation.workers === 1 ? sizeWorkers(situation, { basis: "slow", busyWorkers: 1 }) : undefined;
-  return sizing?.workers === 2 ? { remedy: "set-timeout", limit: null, sizing } : { ...plan, remedy: "set-timeout" };
 }
 
 /** Throughput must fall below this share of its earlier value before we call it worse. A smaller drop may be chance. */
@@ -116,7 +121,13 @@ function findObstacleIn(
   { measurement, values, settings }: Situation,
   pressure: Pressure | undefined = measurement.pressure,
 ): Obstacle | undefined {
-  return pressure && findObstacle(pressure, values.kubeApiQps, settings.clientFactors?.qps ?? 1);
+  const client = {
+    kubeApiQps: values.kubeApiQps,
+    qpsFactor: settings.clientFactors?.qps ?? 1,
+    isUnlimited: settings.isUnlimited === true,
+    isSettable: (settings.qps ?? settings.callsPerWorker) !== undefined,
+  };
+  return pressure && findObstacle(pressure, client);
 }
 
 function errorShareOf({ measurement: { pressure, load }, values }: Situation): number {

@@ -49,12 +49,11 @@ export function withProcessPeriod(member: Situation, process: readonly Situation
 const JITTER = LONGEST_SHARE / 0.9;
 
 /**
- * Whether two controllers may share one setting. They don't if their periods differ, or if a period is assumed, which
- * means that it's fixed in the program.
+ * Whether two controllers may share one setting. They don't if their periods differ, or if the program has no such setting.
  */
 function maySharePeriod(one: Situation, other: Situation): boolean {
   const periods = [one, other].flatMap(({ inputs }) => inputs.syncPeriodSeconds ?? []);
-  if (periods.some(({ source }) => source === "assumed")) return false;
+  if (!one.settings.period || !other.settings.period) return false;
   const tolerance = periods.some(({ source }) => source.startsWith("workqueue_")) ? JITTER : 1;
   const seconds = periods.map(({ value }) => value);
   return Math.max(...seconds) <= tolerance * Math.min(...seconds);

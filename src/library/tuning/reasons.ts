@@ -22,7 +22,7 @@ export function followsPeriod({ period }: Situation, plan: Plan): boolean {
 
 /** Whether the controller needs more workers, even if it can't get them. */
 export function isAboutWorkers({ remedy, sizing }: Plan): boolean {
-  return sizing !== undefined && (remedy === "add-workers" || remedy === "reduce-work" || remedy === "set-timeout");
+  return sizing !== undefined && (remedy === "add-workers" || remedy === "reduce-work");
 }
 
 /**
@@ -44,9 +44,7 @@ export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
     const none = `No known setting would help: no interval${within} removes enough work. Raise that limit, or make fewer calls.`;
     return [...backlog, describeLimitEvidence(situation, plan), ruleForUnknownInterval(situation) || none];
   }
-  return limit === null || !measurement.pressure
-    ? []
-    : [...backlog, ...describeRemedy(situation, plan)].filter(Boolean);
+  return limit === null || !(measurement.pressure ?? obstacle) ? [] : [...backlog, ...describeRemedy(situation, plan)];
 }
 
 function describeBacklog(pressure: Pressure | undefined): readonly string[] {

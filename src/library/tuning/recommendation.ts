@@ -10,24 +10,20 @@ import type { Measurement } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";
 import { notRuledOut, workerTimeOf } from "./limit.ts";
 import { withHeadroom } from "./load.ts";
-import { baseLoad, demandAt, MAX_LOAD, mostObjects, predict, resyncWorkSeconds, withMargin } from "./model.ts";
+import { baseLoad, demandAt, MAX_LOAD, mostObjects, resyncWorkSeconds, withMargin } from "./model.ts";
 import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
 import type { RatedPeriod } from "./period.ts";
 import { choosePlan } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import { followsPeriod, isAboutWorkers, reasonsOf } from "./reasons.ts";
-import { adviseSettings } from "./settings.ts";
+import { adviseSettings, jitterFor } from "./settings.ts";
 import { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
 import { decideState } from "./state.ts";
 import { askAgainSecondsOf, describeOwnLoad, verdictOf } from "./verdict.ts";
 
-/** Says why a controller is busy and what helps, and rates its sync period. `behaviorOf` can replace the formulas with a simulation. */
-export function recommend(
-  controller: string,
-  measurement: Measurement,
-  behaviorOf: typeof predict = predict,
-): Recommendation {
-  const situation = assess(controller, measurement, behaviorOf);
+/** Says why a controller is busy and what helps, and rates its sync period. */
+export function recommend(controller: string, measurement: Measurement): Recommendation {
+  const situation = assess(controller, measurement);
   return describePlan(situation, choosePlan(situation));
 }
 
@@ -39,6 +35,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
   const reasons = reasonsOf(situation, plan);
   const { intervals, ...advice } = adviseSettings(situation, plan);
   const isRated = period !== undefined && followsPeriod(situation, plan);
+  const isPeriodFixed = situation.settings.period === undefined;
   const requeue = period && plan.sizing && decision === "add-workers" ? longerRequeueSeconds(period) : undefined;
   const askAgainSeconds = askAgainSecondsOf(situation, plan, state);
   return {
@@ -61,17 +58,24 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
     ...todaysPeriod(period),
     ...(isRated ? ratedPeriod(situation, period) : unratedPeriod(plan)),
+    ...(isPeriodFixed && { recommendedSeconds: null, rangeSeconds: null }),
     workers: recommendWorkers(situation, plan, decision),
     requeueAfterSeconds: rounded(requeue) ?? requeueOf(intervals),
     intervals,
     reasons,
     ...advice,
     isCode: situation.settings.isCode === true,
+    isPeriodFixed,
     dropsResyncs: measurement.dropsResyncs === true,
     inputs,
     ...listMissing(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
-    notes: [...(measurement.notes ?? []), ...noteWorkerChange(measurement, askAgainSeconds), ...notesOn(situation)],
+    notes: [
+      ...(measurement.notes ?? []),
+      ...noteWorkerChange(measurement, askAgainSeconds),
+      ...noteIgnored(situation),
+      ...notesOn(situation),
+    ],
   };
 }
 
@@ -86,9 +90,9 @@ function deriveDecision(situation: Situation, plan: Plan): Recommendation["decis
   const { remedy, qps } = plan;
   if (remedy === "remove-workers" || remedy === "lengthen-interval") return remedy;
   if (isAboutWorkers(plan)) return "add-workers";
-  if (CODE_CHANGES.has(remedy)) return "change-code";
+  if (CODE_CHANGES.has(remedy) || jitterFor(situation, plan)) return "change-code";
   if (situation.period && followsPeriod(situation, plan))
-    return situation.period.seconds === situation.period.today ? "keep" : "change";
+    return situation.period.seconds === situation.period.today || !situation.settings.period ? "keep" : "change";
   return qps === undefined ? "not-enough-data" : "add-workers";
 }
 
@@ -155,17 +159,15 @@ function requeueOf(intervals: readonly IntervalAdvice[]): number | null {
   return intervals.find(({ cause }) => cause === "requeues")?.recommendedSeconds ?? null;
 }
 
-function listCaveats({ measurement }: Situation, { limit, obstacle, sizing }: Plan): readonly string[] {
+function listCaveats({ measurement, settings, values }: Situation, { limit, sizing }: Plan): readonly string[] {
   const { load, wait } = measurement;
   const pressure = sizing?.basis === "wait" ? wait?.worst?.pressure : measurement.pressure;
-  if (!pressure || sizing?.basis === "rate") return [];
-  if (limit !== "workers")
-    return obstacle?.qps && pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [];
-  const mayBeResyncs = sizing?.basis === "hidden" && mayMostlyResync(load);
+  if (!pressure || sizing?.basis === "rate" || limit !== "workers") return [];
+  const mayBeResyncs = sizing?.basis === "hidden" && settings.period && mayMostlyResync(load);
   const periodCaveat = mayBeResyncs
     ? ["A sync period that is too short. To check it, set --sync-period and --objects."]
     : [];
-  return [...notRuledOut(pressure), ...periodCaveat];
+  return [...notRuledOut(pressure, !settings.isUnlimited && !values.kubeApiQps), ...periodCaveat];
 }
 
 function mayMostlyResync(load: Measurement["load"]): boolean {
@@ -227,6 +229,14 @@ function noteWorkerChange({ recentWorkerChange }: Measurement, askAgainSeconds: 
   const { secondsLeft } = recentWorkerChange;
   const when = secondsLeft === undefined ? "later" : `in ${roundedDuration(secondsLeft)}`;
   return [`${changed} To see whether that is enough, ask again ${when}.`];
+}
+
+function noteIgnored({ measurement, inputs }: Situation): readonly string[] {
+  return measurement.inputs.kubeApiQps && !inputs.kubeApiQps
+    ? [
+        "--kube-api-qps isn't used, because current versions of this program have no client rate limit that you can set.",
+      ]
+    : [];
 }
 
 function notesOn(situation: Situation): readonly string[] {

@@ -4,8 +4,8 @@
 // An obstacle brings its own text. Otherwise the plan's remedy picks the sentences, or its limit does if several limits
 // share that remedy. A sentence may be empty, as the cause is when no library has counted the work.
 import { pluralize, roundedDuration } from "../base/index.ts";
-import { findCallRate, findOverspending } from "./calls.ts";
-import { describeHiddenCause } from "./checks.ts";
+import { findCallRate, findOverspending, requeuesInStep } from "./calls.ts";
+import { findHiddenCause, mayFeedLoop } from "./checks.ts";
 import { periodicWork } from "./demand.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { amount, percent } from "./limit.ts";
@@ -17,9 +17,14 @@ import type { Throughput, WorkerIncrease } from "./work.ts";
 
 /** Returns the cause and its remedy. */
 export function describeRemedy(situation: Situation, plan: Plan): readonly string[] {
+  return chooseSentences(situation, plan).filter(Boolean);
+}
+
+function chooseSentences(situation: Situation, plan: Plan): readonly string[] {
   const { measurement, largest } = situation;
   const { remedy, limit, obstacle, waste } = plan;
-  if (obstacle) return [obstacle.evidence, obstacle.remedy];
+  if (obstacle)
+    return [obstacle.evidence, mayFeedLoop(situation, plan) ? "First check for a hot loop." : "", obstacle.remedy];
   const cause = describeCause(situation, waste ?? largest);
   const looping = measurement.loopingObjects;
   switch (remedy) {
@@ -38,26 +43,21 @@ export function describeRemedy(situation: Situation, plan: Plan): readonly strin
         "A priority queue lets them go first.",
       ];
     case "set-timeout":
-      return describeHanging(situation, plan);
+      return [
+        `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}.`,
+        "Restart the controller, and give its calls a timeout. Both Stalewatch libraries log which object it is.",
+      ];
     case "remove-workers":
       return describeRetreat(situation, plan);
     case "limit-calls":
-      return ["Its calls come in bursts, so spread them out."];
+      return requeuesInStep(situation)
+        ? ["Its objects requeue in step, so add jitter to the interval. A longer one wouldn't make the bursts smaller."]
+        : ["Its calls come in bursts, so spread them out."];
     case "fix-errors":
       return ["Many reconciles fail. Fix the errors in its log."];
     default:
       return describeLimit(situation, plan, cause);
   }
-}
-
-function describeHanging({ measurement }: Situation, { sizing }: Plan): readonly string[] {
-  return [
-    `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}.`,
-    sizing
-      ? "It blocks the only worker, so go from 1 to 2 workers. If it shouldn't take that long, also give its calls a timeout."
-      : "Restart the controller, and give its calls a timeout.",
-    "Both Stalewatch libraries log which object it is.",
-  ];
 }
 
 function describeRetreat(
@@ -84,13 +84,19 @@ function describeBudget(situation: Situation, { intervals }: Plan): readonly str
   const excess = isOver
     ? "It makes more calls than --call-budget allows."
     : "Doing all of its work sooner would exceed --call-budget.";
-  if (intervals) return [excess, "Reconcile less often."];
+  const jitter = requeuesInStep(situation)
+    ? "Its objects requeue in step, so add jitter too, or the bursts stay as large as they are."
+    : "";
+  if (intervals) return [excess, "Reconcile less often.", jitter];
   const mayPoll = (measurement.pressure?.requeueShare ?? 0) >= 0.5 && periodicWork(situation, undefined).length === 0;
   if (!mayPoll || !isOver) return [excess, "Raise that limit, or make fewer calls."];
   const factor = (findCallRate(situation)?.perSecond ?? 0) / (values.callBudgetPerSecond ?? Infinity);
+  const ask = values.requeueAfterSeconds ? "" : "Set --requeue-after to the current interval to get the setting.";
   return [
     excess,
-    `Most reconciles requeue, so make that interval at least ${Math.ceil(factor)} times as long. Set --requeue-after to the current interval to get the setting.`,
+    `Most reconciles requeue, so make that interval at least ${Math.ceil(factor)} times as long.`,
+    jitter,
+    ask,
   ];
 }
 
@@ -140,7 +146,12 @@ function describeShortage(situation: Situation, plan: Plan, cause: string): read
 function describeWorkers(situation: Situation, plan: Plan): string {
   const { workers, settings } = situation;
   const { sizing, intervals } = plan;
-  const go = describeHiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
+  const hidden = findHiddenCause(situation, plan);
+  const go = {
+    loop: "First check for a hot loop. Only if there is none, go",
+    noise: "If the work turns out to be real, go",
+    none: "Go",
+  }[hidden ?? "none"];
   if (sizing && sizing.workers > workers)
     return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
   const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "There is already one worker per object.";

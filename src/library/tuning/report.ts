@@ -5,12 +5,21 @@ import type { Load } from "./load.ts";
 import type { Work } from "./work.ts";
 
 /**
- * Whether a controller keeps up. `impaired`: its queue may drain, but it loops, fails, hangs or misses a goal. `busy`: it has little time to
+ * Whether a controller keeps up. `not-working`: it finishes nothing, keeps restarting or has a stale cache. `impaired`: its queue may drain, but it loops, fails, hangs or misses a goal. `busy`: it has little time to
  * spare. `catching-up`: it has a backlog, which isn't known to be an overload.
  */
-export type State = "overloaded" | "impaired" | "starting" | "catching-up" | "busy" | "keeps-up" | "idle";
+export type State =
+  | "not-working"
+  | "overloaded"
+  | "impaired"
+  | "starting"
+  | "catching-up"
+  | "busy"
+  | "keeps-up"
+  | "idle";
 
 export type Remedy =
+  | "repair"
   | "skip-own-writes"
   | "filter-watch"
   | "fix-errors"
@@ -33,7 +42,7 @@ export interface IntervalAdvice {
   /** The least that helps. */
   readonly recommendedSeconds: number;
   readonly apply: string;
-  /** The current value is only inferred, so `apply` is a comment. */
+  /** The advice is one of the `guesses`, so `apply` is a comment. */
   readonly isGuess: boolean;
 }
 
@@ -48,10 +57,10 @@ export interface SettingChange {
   readonly apply: string;
 }
 
-/** Advice that depends on an inferred value. */
+/** Advice that depends on an inferred value, or on how soon drift must be repaired. */
 export interface Guess {
   /** The flag that confirms the value. */
-  readonly flag: "--sync-period" | "--requeue-after";
+  readonly flag: "--sync-period" | "--requeue-after" | "--repair-within";
   readonly seconds: number | null;
   readonly text: string;
 }
@@ -82,10 +91,10 @@ export interface CallCost {
 
 export interface Calls {
   /**
-   * `measured`: a counter of external calls. `given` and `assumed`: the measured reconciles times --calls, or times one. `planned`:
-   * from flags alone. `api-server`: external calls aren't known, so these are the process's calls to the API server.
+   * `measured`: a counter of external calls. `given`: the measured reconciles times --calls. `planned`: from flags alone.
+   * `api-server`: external calls aren't known, so these are the process's calls to the API server.
    */
-  readonly basis: "measured" | "given" | "assumed" | "planned" | "api-server";
+  readonly basis: "measured" | "given" | "planned" | "api-server";
   /** The metric or the expression. */
   readonly source: string | null;
   readonly seconds: number | null;
@@ -94,6 +103,8 @@ export interface Calls {
   readonly perHour: number;
   readonly perReconcile: number | null;
   readonly costs: readonly CallCost[];
+  /** The process's calls to the API server, whatever `basis` is. Null if they aren't measured. */
+  readonly apiServerPerSecond: number | null;
 }
 
 export interface Goal {
@@ -164,7 +175,11 @@ export interface Recommendation {
   readonly apply: string | null;
   /** The numbers that `apply` changes. */
   readonly changes: readonly SettingChange[];
+  /** Changes that are only right if the check for a hot loop in `checkFirst` finds none. They aren't in `apply`. */
+  readonly conditionalChanges: readonly SettingChange[];
   readonly guesses: readonly Guess[];
+  /** The program has no setting for its sync period. */
+  readonly isPeriodFixed: boolean;
   /** The program isn't a well-known one, so `apply` is Go code. */
   readonly isCode: boolean;
   /** Whole periods have passed without a resync. */

@@ -2,9 +2,12 @@
 // exported or given.
 //
 // Suppose that pushes arrive every two minutes, and tune mistakes them for resyncs. "Lengthening" the period to 15m
-// would then shorten the real one of 10h, so such advice is only shown as a guess.
+// would then shorten the real one of 10h, so such advice is only shown as a guess. So is a longer period while we don't
+// know whether resyncs repair drift. And while a hot loop isn't ruled out, more capacity is only a suggestion.
 import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Guess, IntervalAdvice, SettingChange } from "./report.ts";
+import { requeuesInStep } from "./calls.ts";
+import { mayFeedLoop } from "./checks.ts";
 import type { Periodic } from "./demand.ts";
 import { requeueSetting } from "./known-controllers.ts";
 import { withMargin } from "./model.ts";
@@ -14,6 +17,7 @@ import { findUnclearWait, sizeForWait } from "./wait.ts";
 
 export interface Advice {
   readonly changes: readonly SettingChange[];
+  readonly conditionalChanges: readonly SettingChange[];
   readonly intervals: readonly IntervalAdvice[];
   readonly guesses: readonly Guess[];
   readonly apply: string | null;
@@ -24,19 +28,21 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
     adviseInterval(situation, today, seconds),
   );
   const period = choosePeriod(situation, plan);
-  const isPeriodKnown = !isPeriodGuessed(situation);
+  const periodGuesses = period === undefined ? [] : guessPeriod(situation, period);
   const changes = [
     ...(plan.remedy === "lengthen-interval" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : []),
     ...capacityChanges(situation, plan),
-    ...(period !== undefined && isPeriodKnown ? [periodChange(situation, period)] : []),
+    ...(period !== undefined && periodGuesses.length === 0 ? periodChange(situation, period) : []),
   ];
   const guesses = [
-    ...intervals.filter(({ isGuess }) => isGuess).map(guessInterval),
-    ...(period !== undefined && !isPeriodKnown ? [guessPeriod(situation.values.syncPeriodSeconds, period)] : []),
+    ...(plan.intervals?.changes ?? []).flatMap(({ today, seconds }) => guessInterval(situation, today, seconds)),
+    ...periodGuesses,
     ...guessBurst(situation, plan),
   ];
+  if (mayFeedLoop(situation, plan))
+    return { changes: [], conditionalChanges: changes, intervals, guesses, apply: null };
   const lines = codeChanges(situation, plan) ?? changes.map(({ apply }) => apply);
-  return { changes, intervals, guesses, apply: lines.join("\n") || null };
+  return { changes, conditionalChanges: [], intervals, guesses, apply: lines.join("\n") || null };
 }
 
 /**
@@ -48,30 +54,20 @@ export function isPeriodGuessed({ measurement, inputs }: Situation): boolean {
   return measurement.load !== undefined && (source === "assumed" || source.startsWith("workqueue_"));
 }
 
-function isIntervalGuessed(situation: Situation, { cause, name, isDerived }: Periodic): boolean {
-  if (cause === "resyncs") return isPeriodGuessed(situation);
-  const isInferred = situation.inputs.requeueAfterSeconds?.source.startsWith("controller_runtime_") === true;
-  return isDerived === true || (name === null && isInferred);
-}
-
 function adviseInterval(situation: Situation, today: Periodic, recommendedSeconds: number): IntervalAdvice {
   const { cause, name, seconds, isDerived } = today;
-  const isGuess = isIntervalGuessed(situation, today);
-  const apply = isGuess
-    ? `# The current value is a guess. Confirm it with ${flagFor(cause)} to get the setting.`
+  const [guess] = guessInterval(situation, today, recommendedSeconds);
+  const apply = guess
+    ? `# This is only a guess. Set ${guess.flag} to get the setting.`
     : intervalSetting(situation, today, exactDuration(recommendedSeconds));
-  return { cause, name, seconds: isDerived ? null : seconds, recommendedSeconds, apply, isGuess };
+  return { cause, name, seconds: isDerived ? null : seconds, recommendedSeconds, apply, isGuess: guess !== undefined };
 }
 
 function intervalSetting({ settings }: Situation, { cause, name, isOverridden }: Periodic, duration: string): string {
-  if (cause === "resyncs") return settings.period(duration);
+  if (cause === "resyncs" && settings.period) return settings.period(duration);
   return isOverridden
     ? `// Raise the ${name} interval to at least ${duration} where its delay is set, such as in each object. Its declared duration isn't used.`
     : requeueSetting(duration, name, settings);
-}
-
-function flagFor(cause: Periodic["cause"]): Guess["flag"] {
-  return cause === "resyncs" ? "--sync-period" : "--requeue-after";
 }
 
 /** The same advice in the form of the other settings. */
@@ -86,13 +82,14 @@ export function asChange({ cause, name, seconds, recommendedSeconds, apply }: In
 }
 
 function choosePeriod({ period }: Situation, { remedy, periodSeconds }: Plan): number | undefined {
-  const isNew = remedy !== "lengthen-interval" && period && periodSeconds !== period.today && !period.mayShorten;
+  const isNew = remedy !== "lengthen-interval" && period && periodSeconds !== period.today && !period.isLeftAlone;
   return isNew ? periodSeconds : undefined;
 }
 
-function periodChange({ settings, values }: Situation, to: number): SettingChange {
+function periodChange({ settings, values }: Situation, to: number): readonly SettingChange[] {
   const from = values.syncPeriodSeconds ?? null;
-  return { setting: "sync-period", name: null, from, to, apply: settings.period(exactDuration(to)) };
+  const apply = settings.period?.(exactDuration(to));
+  return apply ? [{ setting: "sync-period", name: null, from, to, apply }] : [];
 }
 
 function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): readonly SettingChange[] {
@@ -101,7 +98,7 @@ function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): 
   const to = plan.fewerWorkers ?? plan.sizing?.workers ?? workers;
   if (to !== workers && !waste)
     changes.push({ setting: "workers", name: null, from: workers, to, apply: settings.workers(to) });
-  if (qps) {
+  if (qps && settings.qps) {
     const from =
       inputs.kubeApiQps?.source === "flag" ? inputs.kubeApiQps.value * (settings.clientFactors?.qps ?? 1) : null;
     changes.push({
@@ -115,8 +112,17 @@ function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): 
   return changes;
 }
 
+/** The line that spreads requeues out, if their bursts are what misses the budget. */
+export function jitterFor(situation: Situation, { remedy }: Plan): string | undefined {
+  return remedy === "limit-calls" && requeuesInStep(situation) ? situation.settings.jitter : undefined;
+}
+
 /** Undefined unless the remedy is a change to the code rather than to a number. */
-function codeChanges({ settings, measurement }: Situation, { remedy, waste }: Plan): readonly string[] | undefined {
+function codeChanges(situation: Situation, plan: Plan): readonly string[] | undefined {
+  const { settings, measurement } = situation;
+  const { remedy, waste } = plan;
+  const jitter = jitterFor(situation, plan);
+  if (jitter) return [jitter];
   if (remedy === "use-priority-queue") return [settings.priorityQueue].filter((line) => line !== undefined);
   const type = waste?.name ?? "its objects";
   if (remedy === "filter-watch")
@@ -131,31 +137,40 @@ function codeChanges({ settings, measurement }: Situation, { remedy, waste }: Pl
   ];
 }
 
-function guessInterval({ cause, seconds, recommendedSeconds }: IntervalAdvice): Guess {
-  if (cause === "resyncs") return guessPeriod(seconds ?? undefined, recommendedSeconds);
-  const to = exactDuration(recommendedSeconds);
-  const text =
-    seconds === null
-      ? `The requeue interval isn't exported. If requeues cause this load and their interval is below ${to}, lengthening it to ${to} would help.`
-      : `Objects seem to be requeued every ${roundedDuration(seconds)}. If so, lengthening that to ${to} would help.`;
-  return {
-    flag: "--requeue-after",
-    seconds,
-    text: `${text} Set --requeue-after to the current interval to get the setting.`,
-  };
+/** Empty if the interval is known, so that its setting can be pasted. */
+function guessInterval(situation: Situation, today: Periodic, recommended: number): readonly Guess[] {
+  const { cause, name, seconds, isDerived } = today;
+  if (cause === "resyncs") return guessPeriod(situation, recommended);
+  const isInferred = situation.inputs.requeueAfterSeconds?.source.startsWith("controller_runtime_") === true;
+  if (!isDerived && !(name === null && isInferred)) return [];
+  const to = exactDuration(recommended);
+  const guess = isDerived
+    ? `The requeue interval isn't exported. If requeues cause this load and their interval is below ${to}, lengthening it to ${to} would help.`
+    : `Objects seem to be requeued every ${roundedDuration(seconds)}. If so, lengthening that to ${to} would help.`;
+  const text = `${guess} Set --requeue-after to the current interval to get the setting.`;
+  return [{ flag: "--requeue-after", seconds: isDerived ? null : seconds, text }];
 }
 
-function guessPeriod(seconds: number | undefined, recommended: number): Guess {
+/** Returns what the user has to confirm before the period is a setting to paste. */
+function guessPeriod(situation: Situation, recommended: number): readonly Guess[] {
+  const { inputs, values, settings } = situation;
+  const seconds = values.syncPeriodSeconds ?? null;
   const to = exactDuration(recommended);
-  const text =
-    seconds === undefined
-      ? `The sync period isn't exported. It should be about ${to}.`
-      : `The sync period seems to be ${roundedDuration(seconds)}, but other regular bursts can look like resyncs. If it is, change it to ${to}.`;
-  return {
-    flag: "--sync-period",
-    seconds: seconds ?? null,
-    text: `${text} Set --sync-period to the current period to get the setting.`,
-  };
+  const guesses: Guess[] = [];
+  if (isPeriodGuessed(situation)) {
+    const guess =
+      seconds === null
+        ? `The sync period isn't exported. It should be about ${to}.`
+        : `The sync period seems to be ${roundedDuration(seconds)}, but other regular bursts can look like resyncs. If it is, change it to ${to}.`;
+    const text = `${guess} Set --sync-period to the current period to get the setting.`;
+    guesses.push({ flag: "--sync-period", seconds, text });
+  }
+  const isDriftKnown = inputs.repairWithinSeconds ?? settings.isInCluster ?? inputs.externalDrift?.source === "flag";
+  if (seconds && recommended > seconds && !isDriftKnown) {
+    const text = `If resyncs repair drift in an external system, a period of ${to} would let it last that long. To get the setting, run tune with --repair-within and the longest time that you accept, or with --external-drift=false.`;
+    guesses.push({ flag: "--repair-within", seconds: null, text });
+  }
+  return guesses;
 }
 
 /** If a long wait may have been a harmless resync, says how many workers it would take had it been real changes. */

@@ -1,9 +1,9 @@
 // Collects what is known about a controller, before anything is decided.
-import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
-import { perObject, type Settings, settingsOf, withClientLimit } from "./known-controllers.ts";
+import { budgetedCalls, type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
+import { perObject, type Settings, settingsOf, withClientLimit, withoutIgnored } from "./known-controllers.ts";
 import { largestOf, type Ledger, type LedgerEntry, buildLedger } from "./ledger.ts";
 import { withHeadroom } from "./load.ts";
-import { MAX_LOAD, predict } from "./model.ts";
+import { MAX_LOAD } from "./model.ts";
 import { missingForPeriod, type RatedPeriod, ratePeriod, WEEK_SECONDS } from "./period.ts";
 
 export interface Situation {
@@ -23,19 +23,19 @@ export interface Situation {
   readonly missing: readonly string[];
 }
 
-/** `behaviorOf` can replace the formulas for a resync with a simulation. */
-export function assess(controller: string, measurement: Measurement, behaviorOf: typeof predict = predict): Situation {
+export function assess(controller: string, measurement: Measurement): Situation {
   const settings = settingsOf(controller, measurement);
-  const known = perObject(measurement.inputs, settings);
-  const inputs = { ...known, ...assumptions(known, settings), ...measuredCalls(measurement), ...known };
+  const known = perObject(withoutIgnored(measurement.inputs, settings), settings);
+  const assumed = { ...known, ...assumptions(measurement, known, settings), ...known };
+  const inputs = { ...assumed, ...measuredCalls(measurement, valuesOf(assumed)), ...known };
   const values = valuesOf(inputs);
-  const lacking = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values);
+  const lacking = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values, !settings.period);
   const toleratedLoad = chooseToleratedLoad(measurement, values);
   const ledger = buildLedger(measurement);
   const rated =
     lacking.length > 0
       ? undefined
-      : ratePeriod(withClientLimit(values as Values, settings), measurement, toleratedLoad, behaviorOf);
+      : ratePeriod(withClientLimit(values as Values, settings), measurement, toleratedLoad, !settings.period);
   // No period helps a controller that never sees a resync, so only the advice to keep it stands.
   const isMoot = measurement.dropsResyncs && (!rated?.range || rated.seconds !== rated.today);
   const period = isMoot ? undefined : rated;
@@ -47,10 +47,11 @@ export function assess(controller: string, measurement: Measurement, behaviorOf:
 export const DROPPED_RESYNCS =
   "More than two sync periods have passed without a resync. A predicate such as GenerationChangedPredicate probably drops them, in which case the period has no effect on this controller. It then has to return RequeueAfter to recover from lost events or drift.";
 
-/** With a budget, the model's calls are the ones that count against it. */
-function measuredCalls({ calls, inputs }: Measurement): Inputs {
-  const cloud = inputs.callBudgetPerSecond && calls?.cloud;
-  return cloud ? inputsFrom(cloud.source, { callsPerReconcile: cloud.perReconcile }) : {};
+/** With a budget, the model's calls are the ones that count against it. Otherwise, they're those of the rate-limited client. */
+function measuredCalls(measurement: Measurement, values: Partial<Values>): Inputs {
+  const { callBudgetPerSecond, kubeApiQps } = values;
+  const counter = callBudgetPerSecond ? budgetedCalls(measurement, values) : kubeApiQps && measurement.calls?.apiServer;
+  return counter ? inputsFrom(counter.source, { callsPerReconcile: counter.perReconcile }) : {};
 }
 
 /**
@@ -68,7 +69,8 @@ function chooseToleratedLoad({ load, counted }: Measurement, values: Partial<Val
   return !keysWait && Math.abs(1 - today.headroom - MAX_LOAD) <= TOLERANCE ? MAX_TOLERATED_LOAD : MAX_LOAD;
 }
 
-function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs, { defaults }: Settings): Inputs {
+function assumptions({ load }: Measurement, known: Inputs, { defaults }: Settings): Inputs {
+  const { reconcileSeconds, kubeApiQps, callBudgetPerSecond } = known;
   return inputsFrom("assumed", {
     workers: 1,
     changeSeconds: reconcileSeconds?.value,
@@ -76,7 +78,8 @@ function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inpu
     errorShare: 0,
     resync: "batch",
     priorityQueue: true,
-    callsPerReconcile: (kubeApiQps ?? callBudgetPerSecond) && 1,
+    // Only for a plan. The calls of a running controller are either measured or unknown.
+    callsPerReconcile: load ? undefined : (kubeApiQps ?? callBudgetPerSecond) && 1,
     historySeconds: WEEK_SECONDS,
     externalDrift: false,
     ...defaults,

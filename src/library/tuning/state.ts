@@ -10,10 +10,16 @@ import { findMissedWait, isRateBound } from "./wait.ts";
 
 const FAULTS: ReadonlySet<Remedy | null> = new Set(["skip-own-writes", "filter-watch", "fix-errors", "set-timeout"]);
 
-/** Null unless the controller is scraped now. */
-export function decideState(situation: Situation, { remedy, limit, sizing }: Plan): State | null {
-  const { load, pressure } = situation.measurement;
+/** Null unless the controller is scraped now, or is down between two crashes. */
+export function decideState(situation: Situation, plan: Plan): State | null {
+  const { load, faults } = situation.measurement;
+  if (plan.remedy === "repair") return "not-working";
   if (load?.endedSecondsAgo !== null) return null;
+  return faults?.stall ? "catching-up" : classifyWorking(situation, plan);
+}
+
+function classifyWorking(situation: Situation, { remedy, limit, sizing }: Plan): State {
+  const { pressure } = situation.measurement;
   const isImpaired = FAULTS.has(remedy) || limit === "cache" || limit === "requeues" || sizing?.basis === "slow";
   if (!isImpaired && isStarting(situation)) return "starting";
   if (pressure?.isOverloaded) return "overloaded";
@@ -22,10 +28,10 @@ export function decideState(situation: Situation, { remedy, limit, sizing }: Pla
 }
 
 function classifyLoad({ measurement, values, toleratedLoad }: Situation): State {
-  const { pressure, slowestSeconds } = measurement;
+  const { pressure, isReconciling } = measurement;
   const load = withHeadroom(measurement.load, values.workersLimitRate);
   if (!load) return "idle";
-  if (load.reconcilesPerSecond === 0) return load.isBacklogged || slowestSeconds ? "catching-up" : "idle";
+  if (load.reconcilesPerSecond === 0) return load.isBacklogged || isReconciling ? "catching-up" : "idle";
   const now = pressure?.now;
   if (now?.isBehind) return "catching-up";
   if (now?.missingSeconds) return "starting";

@@ -5,6 +5,7 @@
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { State } from "./report.ts";
 import { findOverspending } from "./calls.ts";
+import { STALL_SECONDS } from "./faults.ts";
 import { isOf } from "./ledger.ts";
 import { percent, type Present } from "./limit.ts";
 import { describeRemedy } from "./remedy-text.ts";
@@ -13,7 +14,9 @@ import type { Situation } from "./situation.ts";
 import { findMissedWait, findUnclearWait, flagsToRuleOutResyncs, isRateBound, maxWaitOf } from "./wait.ts";
 
 export function verdictOf(situation: Situation, plan: Plan, state: State): string {
-  const sentences = [describeState(situation, state), ...describeRemedy(situation, plan)];
+  const mayBeStuck = situation.measurement.faults?.stall && state === "catching-up";
+  const stuck = `${situation.controller} has work waiting and isn't finishing any reconciles, but it's too early to call it stuck.`;
+  const sentences = [mayBeStuck ? stuck : describeState(situation, state), ...describeRemedy(situation, plan)];
   const flags = plan.limit === null ? flagsToRuleOutResyncs(situation) : [];
   if (flags.length > 0) sentences.push(`Its bursts may be resyncs. To find out now, set ${flags.join(" and ")}.`);
   const seconds = askAgainSecondsOf(situation, plan, state);
@@ -37,7 +40,8 @@ export function askAgainSecondsOf(
   { limit }: Plan,
   state: State | null,
 ): number | undefined {
-  const { pressure, waitSeconds } = measurement;
+  const { pressure, waitSeconds, faults } = measurement;
+  if (faults?.stall && limit === null) return STALL_SECONDS - faults.stall.seconds;
   if (!pressure?.now || limit !== null) return undefined;
   const { drainSeconds, verdictSeconds, isBehind, missingSeconds } = pressure.now;
   if (state === "starting" && !isBehind) return missingSeconds;
@@ -57,6 +61,7 @@ function describeState(situation: Situation, state: State): string {
   if (unclear && state === "keeps-up")
     return `${controller} drains its queue, but keys waited up to ${roundedDuration(unclear.waitSeconds)} in a burst.`;
   return {
+    "not-working": `${controller} isn't working properly, so there is nothing to tune yet.`,
     // Between two bursts, even an overloaded queue can be empty.
     overloaded: `${controller} can't keep up: ${now?.depth === 0 ? "the queue refills as soon as it's empty" : `${backlog}, and the queue isn't draining`}.`,
     impaired: `${controller} ${describeMiss(situation)}.`,

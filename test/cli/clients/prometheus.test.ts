@@ -231,3 +231,19 @@ describe("an address without a scheme", () => {
     });
   });
 });
+
+it.each<[string, RequestListener, string]>([
+  ["is empty", (_, response) => response.end(), "an empty or incomplete result"],
+  ["ends early", (_, response) => response.end('{"status":"success","data":{"res'), "an empty or incomplete result"],
+  ["has no result", denial(200, '{"status":"success","data":{"result":null}}'), "an empty or incomplete result"],
+  [
+    "breaks off",
+    (_, response) => response.writeHead(200, { "content-length": "99" }).write("{", () => response.destroy()),
+    "the response was cut off",
+  ],
+])("a response that %s is reported as such", async (_, listener, problem) => {
+  await using server = await LoopbackServer.start(listener);
+  const { code, text } = await tune(server.url);
+  expect([code, text]).toEqual([1, expect.stringContaining(problem)]);
+  expect(text).not.toMatch(/TLS|login/);
+});

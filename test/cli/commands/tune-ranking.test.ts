@@ -33,7 +33,7 @@ it("starts with a summary, and has a row only for the controllers that need a ch
   expect(text.split("\n", 6).map((line) => line.split(/ {2,}/))).toEqual([
     ["2 of 4 controllers need a change, and 1 could not be evaluated."],
     [""],
-    ["CONTROLLER", "PROGRAM", "LIMIT", "WAIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
+    ["CONTROLLER", "PROGRAM", "LIMIT", "WAIT", "HEADROOM", "ERRORS", "CALLS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
     [
       "orders",
       "shop",
@@ -41,16 +41,17 @@ it("starts with a summary, and has a row only for the controllers that need a ch
       "-",
       expect.stringMatching(/^-\d\d%$/),
       "0%",
+      "-",
       "resyncs",
       "2m",
       "-",
       "period: 2m -> 15m (a guess)",
     ],
-    ["mail", "shop", "errors", "-", "90%", "67%", "retries", "-", "-", "fix the errors"],
+    ["mail", "shop", "errors", "-", "90%", "67%", "-", "retries", "-", "-", "fix the errors"],
     [""],
   ]);
   expect(text).not.toContain("SyncPeriod: ");
-  expect((await tune("--sync-period=2m")).text).toMatch(
+  expect((await tune("--sync-period=2m", "--external-drift=false")).text).toMatch(
     /Set:\n {2}orders \(shop\):\n {4}SyncPeriod: .*15 \* time.Minute/,
   );
   expect(text).toMatch(/gone: not scraped for 25m[^]*1 controller keeps up, with a headroom of 80%/);

@@ -20,6 +20,7 @@ const tuneJson = async (args: string): Promise<Recommendation> =>
 const load = (objects: number, time: string, workers: number, period: string, more = ""): string =>
   `--objects=${objects} --reconcile-time=${time} --workers=${workers} --sync-period=${period} ${more}`;
 const FIFO = "--priority-queue=false";
+const NO_DRIFT = "--external-drift=false";
 const HOUR = 3_600;
 const keep = { decision: "keep", drains: true, apply: null };
 const change = (recommendedSeconds: number, from: number, to = 24 * HOUR): object => ({
@@ -64,7 +65,7 @@ describe("stalewatch tune with flags", () => {
   // Flags, utilization, drain time, shortest safe period, and the recommendation.
   it.each<[string, number, number | null, number | null, object]>([
     [
-      load(12_500, "4.348ms", 1, "1m"),
+      load(12_500, "4.348ms", 1, "1m", NO_DRIFT),
       0.91,
       54,
       121,
@@ -123,13 +124,15 @@ describe("stalewatch tune with flags", () => {
     ["slow-reconciles-poll", load(20, "10s", 1, "1m"), "--sync-period=20m"],
   ])("has advice for a load like that of field case %s, and keeps it once it is applied", async (_, flags, apply) => {
     // Cluster API has the same flags as this command.
-    expect(await tuneJson(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
+    expect(await tuneJson(`machine ${flags} ${NO_DRIFT}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
     expect(await tuneJson(`machine ${flags} ${apply}`)).toMatchObject(keep);
   });
 
   const overloaded = load(12_500, "4.348ms", 1, "1m");
   it.each([
     [overloaded, 0, /^--sync-period: 1m -> 5m {4}\(recommended: 5m to 24h; minimum: 3m\)\n/],
+    [overloaded, 0, /^(?![^]*SyncPeriod)[^]*Only a guess:[^]*--repair-within/],
+    [`${overloaded} --repair-within=1d`, 0, /SyncPeriod: /],
     [`${overloaded} --external-drift`, 0, /^Workers: 1 -> 3 [^]*--repair-within/],
     [`${overloaded} --external-drift --repair-within=1h`, 0, /^--sync-period: 1m -> 3m/],
     [`app_reconciliation_queue ${overloaded}`, 0, /--status-processors=3/],
@@ -234,6 +237,10 @@ it("a Manager recommends a period for its own controllers after two periods", as
   expect((await tuneJson(`orders --sidecar=${status}`)).missing).toEqual([expect.stringContaining("Two sync periods")]);
   await cluster.settle({ advance: 20_000 });
   expect(await tuneJson(`orders --sidecar=${status}`)).toMatchObject({
+    apply: null,
+    guesses: [{ flag: "--repair-within" }],
+  });
+  expect(await tuneJson(`orders --sidecar=${status} ${NO_DRIFT}`)).toMatchObject({
     recommendedSeconds: 600,
     drains: false,
     apply: expect.stringMatching(/^syncPeriod: "10m"/),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeHiddenCause } from "../../../src/library/tuning/checks.ts";
+import { findHiddenCause } from "../../../src/library/tuning/checks.ts";
 import type { Plan } from "../../../src/library/tuning/remedy.ts";
 import type { Situation } from "../../../src/library/tuning/situation.ts";
 
@@ -11,5 +11,5 @@ test.each([
 ])("a controller that %s is suspected of a loop or not", (_, reconcilesPerSecond, writesPerSecond, remedy, is) => {
   const pressure = { reconcilesPerSecond, process: { writesPerSecond }, now: { isBusy: true } };
   const situation = { measurement: { pressure }, largest: { causes: ["changes"], name: null } } as unknown as Situation;
-  expect(describeHiddenCause(situation, { remedy, limit: null } as Plan) !== false).toBe(is);
+  expect(findHiddenCause(situation, { remedy, limit: null } as Plan) === "loop").toBe(is);
 });

@@ -1,5 +1,6 @@
 import { type Random, seededRandom } from "../../../src/library/base/index.ts";
-import { type Behavior, predict, simulate, type Workload } from "../../../src/library/tuning/index.ts";
+import { type Behavior, predict, type Workload } from "../../../src/library/tuning/model.ts";
+import { simulate } from "./simulation.ts";
 
 export interface Comparison {
   readonly workload: Workload;

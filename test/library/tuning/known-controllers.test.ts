@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import {
   type Inputs,
   inputsFrom,
-  predictOrSimulate,
   recommend,
   type Recommendation,
   ROUND_OF_REQUEUES,
@@ -11,10 +10,10 @@ import {
 
 function advice(controller: string, values: Partial<Values>, measured: Inputs = {}): Recommendation {
   const inputs = { ...inputsFrom("flag", values), ...measured };
-  return recommend(controller, { inputs, missing: [] }, predictOrSimulate);
+  return recommend(controller, { inputs, missing: [] });
 }
 
-const RESYNCS = { objects: 2_000, reconcileSeconds: 0.04, syncPeriodSeconds: 30 };
+const RESYNCS = { objects: 2_000, reconcileSeconds: 0.04, syncPeriodSeconds: 30, externalDrift: false };
 const POLLS = { objects: 300, reconcileSeconds: 0.02, syncPeriodSeconds: 3_600, requeueAfterSeconds: 60 };
 const BUCKET = "managed/bucket.s3.aws.upbound.io";
 
@@ -43,9 +42,10 @@ test.each([
   ["cronjob", "--concurrent-cron-job-syncs=8", "--kube-api-qps=73"],
   ["machineset", "--machineset-concurrency=8", "--kube-api-qps=73"],
   ["externalsecret", "--concurrent=8", "--client-qps=73"],
-  ["kustomization", "--concurrent=8", "--kube-api-qps=73"],
+  ["imagerepository", "--concurrent=8"],
+  ["kustomization", "--concurrent=8"],
   ["app_reconciliation_queue", "--status-processors=8", "ARGOCD_K8S_CLIENT_QPS=73"],
-  ["composite/xbuckets", "--max-reconcile-rate=8", "# The client needs a --max-reconcile-rate of at least 15."],
+  ["composite/xbuckets", "--max-reconcile-rate=8"],
 ])("%s gets its own settings for workers and the client", (controller, ...lines) => {
   const { apply } = advice(controller, { ...POLLS, objects: 3_000, reconcileSeconds: 0.1, kubeApiQps: 10 });
   expect(apply?.replaceAll(/ {2}.*/g, "").split("\n")).toEqual(lines);
@@ -68,7 +68,7 @@ test.each([
 ] as const)("%s of the program %s doesn't get a sync period as its interval", (controller, program) => {
   const inputs = inputsFrom("flag", { objects: 2_000, reconcileSeconds: 2, requeueAfterSeconds: 300 });
   const { apply, intervals } = recommend(controller, { inputs, missing: [], program });
-  const settings = apply?.split("\n").filter((line) => !line.startsWith("#"));
+  const settings = apply?.split("\n");
   expect(settings).toEqual([expect.stringMatching(/concurrent.*=20 /i)]);
   expect(intervals[0]?.apply).toMatch(/^\S+ ?(2h|7200) /);
 });
@@ -94,11 +94,10 @@ test("the limit on reconciles also holds for few objects, which are otherwise si
   expect(advice(BUCKET, { ...few, workersLimitRate: false }).drains).toBe(true);
 });
 
-test("the default limit of kube-controller-manager's client applies to reconciles that make calls", () => {
+test("kube-controller-manager's client only has a rate limit if the user says so", () => {
   const busy = { objects: 1_000, reconcileSeconds: 0.001, syncPeriodSeconds: 43_200, changesPerSecond: 30 };
-  expect(advice("job", busy)).toMatchObject({ decision: "keep" });
-  expect(advice("job", busy).reasons.at(-1)).toMatch(/20 calls per second.*--calls/);
-  expect(advice("job", { ...busy, callsPerReconcile: 1 }).apply).toMatch(/^--kube-api-qps=43 /);
+  expect(advice("job", { ...busy, callsPerReconcile: 1 })).toMatchObject({ decision: "keep" });
+  expect(advice("job", { ...busy, callsPerReconcile: 1, kubeApiQps: 20 }).apply).toMatch(/^--kube-api-qps=43 /);
   expect(advice("job", { ...busy, callsPerReconcile: 1, kubeApiQps: 43 })).toMatchObject({ decision: "keep" });
 });
 
@@ -148,7 +147,9 @@ test.each([
   ["namespace", 47],
 ])("926 calls per second of %s need --kube-api-qps=%d", (controller, kubeApiQps) => {
   const calling = { ...SLOW, objects: 20_000, reconcileSeconds: 0.02, workers: 10, callsPerReconcile: 5 };
-  expect(advice(controller, calling).apply).toMatch(new RegExp(`^--kube-api-qps=${kubeApiQps} `));
+  expect(advice(controller, { ...calling, kubeApiQps: 20 }).apply).toMatch(
+    new RegExp(`^--kube-api-qps=${kubeApiQps} `),
+  );
   expect(advice(controller, { ...calling, kubeApiQps })).toMatchObject({
     decision: "keep",
     inputs: { kubeApiQps: { value: kubeApiQps } },
@@ -157,7 +158,7 @@ test.each([
 
 test("each refresh of external-secrets counts against its --client-qps", () => {
   const refreshes = { objects: 3_000, reconcileSeconds: 0.005, requeueAfterSeconds: 60 };
-  expect(advice("externalsecret", refreshes).apply).toBe("--client-qps=72  # external-secrets");
+  expect(advice("externalsecret", { ...refreshes, kubeApiQps: 50 }).apply).toBe("--client-qps=72  # external-secrets");
   expect(advice("externalsecret", { ...refreshes, kubeApiQps: 72 })).toMatchObject({ decision: "keep" });
 });
 
@@ -166,9 +167,9 @@ test.each([
   ["resyncs", { objects: 60, changesPerSecond: 2, reconcileSeconds: 0.001 }],
 ])("the reconcile after a status write of external-secrets belongs to its refresh: %s", (source, values) => {
   const measured = inputsFrom(source, { ...values, changeSeconds: 0.08, requeueAfterSeconds: 30 });
-  const report = advice("externalsecret", {}, measured);
+  const report = advice("externalsecret", { kubeApiQps: 50 }, measured);
   expect(report).toMatchObject({ inputs: { objects: { value: 60 } }, mostObjects: 131 });
-  expect(report.reasons[2]).toContain("the shortest safe requeue interval is 14s");
+  expect(report.reasons[1]).toContain("the shortest safe requeue interval is 14s");
   expect(advice("orders", {}, measured).mostObjects).toBeGreaterThan(250);
 });
 
@@ -180,4 +181,25 @@ test.each([
   const load = { ...rest, workers: 10, busyWorkers: 0.2, hangingWorkers: 0, reconcilesPerSecond: 8 };
   for (const inputs of [{}, inputsFrom("flag", { ...POLLS, workers: 10 })])
     expect(recommend(controller, { inputs, missing: [], load }).load?.headroom).toBe(headroom);
+});
+
+test("a Crossplane provider gets one value for its workers and its client", () => {
+  const { apply, workers } = advice(BUCKET, { ...POLLS, objects: 1_000, kubeApiQps: 50, callsPerReconcile: 10 });
+  expect(apply).toBe(`--max-reconcile-rate=${workers}  # Crossplane provider`);
+  expect(workers).toBeGreaterThan(45);
+});
+
+test("Crossplane's interval is a flag", () => {
+  const { intervals } = advice("composite/xbuckets", { ...POLLS, objects: 3_000, reconcileSeconds: 0.1 });
+  expect(intervals[0]?.apply).toMatch(/^--poll-interval=/);
+});
+
+test("cert-manager gets neither a period nor a rate limit, and says that it doesn't use a given one", () => {
+  const busy = { objects: 20_000, reconcileSeconds: 0.05, callsPerReconcile: 4, changesPerSecond: 10, kubeApiQps: 20 };
+  expect(advice("certificates-issuing", busy)).toMatchObject({
+    decision: "keep",
+    apply: null,
+    recommendedSeconds: null,
+    notes: [expect.stringContaining("--kube-api-qps isn't used")],
+  });
 });

@@ -28,8 +28,9 @@ const WORKLOADS: readonly Partial<Values>[] = [
     callsPerReconcile: 1e6,
     syncPeriodSeconds: 60,
     repairWithinSeconds: 120,
+    kubeApiQps: 20,
   },
-  { objects: 16_000, reconcileSeconds: 1, syncPeriodSeconds: 60, kubeApiQps: 1e6 },
+  { objects: 16_000, reconcileSeconds: 1, syncPeriodSeconds: 60, kubeApiQps: 1e6, externalDrift: false },
 ];
 /** Only a measured wait for the rate limiter leads to a burst. */
 const THROTTLED: Pressure = {

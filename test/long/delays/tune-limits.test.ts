@@ -136,7 +136,10 @@ function adviceFor(
     const rows = stdout.split("\n").map((line) => line.split(/ {2,}/));
     const [, limit = "-"] = rows.find(([name]) => name === controller) ?? [];
     if (code !== 0 || limit === "-") throw new Error(stdout + stderr);
-    return { limit, output: stdout };
+    // None of these programs loops, so the settings that depend on that check apply too.
+    const json = await stalewatch("tune", controller, "--prometheus", url, "--output=json", ...given);
+    const { conditionalChanges } = JSON.parse(json.stdout) as { conditionalChanges: { apply: string }[] };
+    return { limit, output: [stdout, ...conditionalChanges.map(({ apply }) => apply)].join("\n") };
   };
   return eventually(`a limit of ${controller}`, ask, PATIENCE);
 }

@@ -129,7 +129,7 @@ export const PERIOD: Overload = {
   flags: ["--workers=10", "--reconcile-time=0.5s", "--sync-period=7s"],
   objects: 210,
   changesPerSecond: 0,
-  given: ["--sync-period=7s"],
+  given: ["--sync-period=7s", "--external-drift=false"],
   limit: "period",
   remedy: "--sync-period",
   drainedSeconds: 150,

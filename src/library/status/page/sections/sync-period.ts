@@ -42,8 +42,9 @@ function advice(page: Page, report: Recommendation): Html {
       report.reasons.length > 0 ? html`More workers <b>do not help</b>` : html`<span class="soft">No advice yet</span>`,
   }[report.decision];
   const lines = report.reasons.length > 0 ? report.reasons : report.missing.map((text) => `Missing: ${text}`);
+  const guesses = report.guesses.map(({ text }) => text);
   return html`<div class="advice"><h3>${report.controller}</h3><p class="pair">${headline}</p>${periodScale(report)}
-    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(page, report.apply, "line")}</div>`;
+    <ul>${[...lines, ...guesses].map((text) => html`<li>${text}</li>`)}</ul>${command(page, report.apply, "line")}</div>`;
 }
 
 function periodScale(report: Recommendation): Content {

@@ -1,28 +1,11 @@
-import { type Clock, KeyedHeap, type Random, seededRandom, type Timer, TokenBucket } from "../base/index.ts";
-import { LOW_PRIORITY, PriorityQueue, type TriggerType } from "../controller/index.ts";
-import { type Behavior, needsSimulation, predict, SHORTEST_SHARE, VARIABILITY, type Workload } from "./model.ts";
-
-// Simulates a controller's queue where the formulas in model.ts are unreliable. For example, with 20 objects and 8
-// workers, the last few reconciles decide when a resync ends, and averages miss that.
+// Simulates a controller's queue, as a reference for the formulas of the tuning model.
+import { type Clock, KeyedHeap, type Random, type Timer, TokenBucket } from "../../../src/library/base/index.ts";
+import { LOW_PRIORITY, PriorityQueue, type TriggerType } from "../../../src/library/controller/index.ts";
+import { type Behavior, VARIABILITY, type Workload } from "../../../src/library/tuning/model.ts";
 
 /** The first periods are not measured, because the queue starts without requeues. */
 const WARM_UP_PERIODS = 2;
 const PERIODS = 8;
-/** The most reconciles that we simulate, which takes about a second. */
-const MAX_RECONCILES = 500_000;
-
-/** Uses the formulas where they hold, and otherwise a simulation, unless that would take long. Blocks the event loop: only for commands. */
-export function predictOrSimulate(workload: Workload, periodSeconds: number): Behavior {
-  const { objects, changesPerSecond, requeueAfterSeconds = Infinity } = workload;
-  const predicted = predict(workload, periodSeconds);
-  const reconciles =
-    (WARM_UP_PERIODS + PERIODS) * (objects + periodSeconds * (changesPerSecond + objects / requeueAfterSeconds));
-  if (!needsSimulation(workload, periodSeconds) || reconciles > MAX_RECONCILES) return predicted;
-  // Use a fixed seed, so that the same inputs always give the same result.
-  const { utilization, drainSeconds } = simulate(workload, periodSeconds, seededRandom(1));
-  const { drains } = simulate(workload, SHORTEST_SHARE * periodSeconds, seededRandom(1));
-  return { drains, utilization, drainSeconds: Number.isFinite(drainSeconds) ? drainSeconds : predicted.drainSeconds };
-}
 
 /** Runs the library's queue in virtual time, at exactly this period. `drainSeconds` is NaN for a spread resync, and if none has ended. */
 export function simulate(workload: Workload, periodSeconds: number, random: Random): Behavior {
