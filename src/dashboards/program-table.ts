@@ -97,10 +97,10 @@ export const programTable: PanelSpec = {
     { heading: "Status", label: "status", width: 120, verdicts: STATUS_WORDS },
     { heading: "Cause", label: "why", width: 140, grows: true },
     { heading: "Queued", width: 70, unit: "short", redFrom: BACKLOG + 1 },
-    { heading: "Wait", width: 72, redFrom: DEFAULT_MAX_WAIT_SECONDS },
+    { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
     { heading: "Errors", width: 60, unit: "percentunit", redFrom: FAILING_SHARE },
     { heading: "Restarts", width: 74, unit: "short", redFrom: 2 },
-    { heading: "Lag", width: 72, redFrom: BUDGET_SECONDS },
-    { heading: "Skips", width: 74, unit: PER_MINUTE, decimals: 0 },
+    { heading: "Lag", width: 80, redFrom: BUDGET_SECONDS },
+    { heading: "Skips", width: 72, unit: PER_MINUTE, decimals: 0 },
   ],
 };

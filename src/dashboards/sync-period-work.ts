@@ -79,7 +79,7 @@ export const workByCause: PanelSpec = {
     { heading: "Cause", label: "cause", width: 96 },
     { heading: "Busy", width: 62, unit: "percentunit" },
     { heading: "Reconciles", width: 90, unit: PER_MINUTE },
-    { heading: "Late by", width: 74, redFrom: DEFAULT_MAX_WAIT_SECONDS },
+    { heading: "Late by", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
   ],
   sortBy: { Busy: "descending" },
 };

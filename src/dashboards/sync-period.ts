@@ -109,7 +109,7 @@ const controllers: PanelSpec = {
       width: 80,
       verdicts: { 0: { color: "text", text: "off" }, "-1": { color: "text", text: "unknown" } },
     },
-    { heading: "Wait", width: 76, redFrom: DEFAULT_MAX_WAIT_SECONDS },
+    { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
     { heading: "Busy", width: 70, unit: "percentunit", redFrom: OVERLOADED },
     { heading: "Queued", width: 85, unit: "short", redFrom: BACKLOG + 1 },
     { heading: "Workers", width: 74, unit: "short" },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Json } from "../../../src/library/base/index.ts";
 import { firedAlerts, type FiringMinutes } from "../../alerting/evaluate.ts";
-import { series } from "../../alerting/rule-case.ts";
+import { series, sidecar } from "../../alerting/rule-case.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";
 import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";
@@ -63,14 +63,21 @@ describeReal("an ordinary week of controllers", ["promtool"], () => {
         series("up", target, 0, 1),
         series("controller_runtime_max_concurrent_reconciles", target, undefined, 1),
       ];
+      // promtool can't load all of that time, so this looks from just before the end of the first day.
       const alerts = firedAlerts(
         checkout.rules,
-        all.map((one) => ({ ...one, until: repair })),
+        [sidecar, ...all.map((one) => ({ ...one, until: repair }))],
         repair + 30,
+        DAY + 120,
       );
-      expect(alerts.filter(({ labels }) => labels["program"] === "karpenter")).toMatchObject([
-        { labels: { alertname: "StalewatchControllerDown" }, from: 17, until: repair + 6, wasInterrupted: false },
+      expect(alerts).toMatchObject([
+        {
+          labels: { alertname: "StalewatchControllerDown", program: "karpenter" },
+          until: repair + 6,
+          wasInterrupted: false,
+        },
       ]);
+      expect(alerts[0]?.from).toBeLessThan(DAY);
     },
   );
 

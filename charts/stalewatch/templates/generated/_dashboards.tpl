@@ -1438,7 +1438,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Wait"},
               "properties": [
-                {"id":"custom.width","value":72},
+                {"id":"custom.width","value":80},
                 {"id":"custom.cellOptions","value":{"type":"color-text"}},
                 {"id":"unit","value":"s"},
                 {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
@@ -1468,13 +1468,13 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Lag"},
               "properties": [
-                {"id":"custom.width","value":72},
+                {"id":"custom.width","value":80},
                 {"id":"custom.cellOptions","value":{"type":"color-text"}},
                 {"id":"unit","value":"s"},
                 {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]}},
               ],
             },
-            {"matcher":{"id":"byName","options":"Skips"},"properties":[{"id":"custom.width","value":74},{"id":"unit","value":"suffix:/min"},{"id":"decimals","value":0}]},
+            {"matcher":{"id":"byName","options":"Skips"},"properties":[{"id":"custom.width","value":72},{"id":"unit","value":"suffix:/min"},{"id":"decimals","value":0}]},
             {"matcher":{"id":"byName","options":"program_id"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
             {"matcher":{"id":"byName","options":"Rank"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
             {
@@ -3049,7 +3049,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Wait"},
               "properties": [
-                {"id":"custom.width","value":76},
+                {"id":"custom.width","value":80},
                 {"id":"custom.cellOptions","value":{"type":"color-text"}},
                 {"id":"unit","value":"s"},
                 {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
@@ -3256,7 +3256,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Late by"},
               "properties": [
-                {"id":"custom.width","value":74},
+                {"id":"custom.width","value":80},
                 {"id":"custom.cellOptions","value":{"type":"color-text"}},
                 {"id":"unit","value":"s"},
                 {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
