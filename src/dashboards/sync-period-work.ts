@@ -10,16 +10,21 @@ export function shareOfWorkers(work: string): string {
   return `(${work})\n  / on (${INSTANCE}, controller) group_left () max by (${INSTANCE}, controller) (${WORKERS}{${CLUSTER}})`;
 }
 
+/** Keeps the series of the processes without a metric. It looks back as far as a rate, which outlasts a crashed process. */
+function withoutMetric(series: string, metric: string): string {
+  return `${series}\n  unless on (${INSTANCE}) last_over_time(${metric}{${CLUSTER}}[$__rate_interval])`;
+}
+
 /** Keeps the series of the processes that don't export their number of workers, where one worker counts as 100%. */
 export function withoutWorkers(work: string): string {
-  return `${work}\n  unless on (${INSTANCE}) ${WORKERS}{${CLUSTER}}`;
+  return withoutMetric(work, WORKERS);
 }
 
 const RECONCILES = "stalewatch_work_reconciles_total";
 
 /** Keeps the series of the processes that export no causes. */
 function withoutCauses(series: string): string {
-  return `${series}\n  unless on (${INSTANCE}) ${RECONCILES}{${CLUSTER}}`;
+  return withoutMetric(series, RECONCILES);
 }
 
 /** One label has the cause and the interval, because Grafana merges a row that lacks a label into all others. */

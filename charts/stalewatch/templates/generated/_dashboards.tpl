@@ -1933,7 +1933,7 @@ generated: {
                 "refId": "B",
                 "range": true,
                 "interval": "1m",
-                "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
+                "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache, stale",
               },
               {
                 "expr": "round(60 * bottomk(10, min by ({{ $.clusterLabel }}, namespace, program, resource) ((deriv(store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval])\n  and min_over_time(store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0\n  unless on ({{ $.clusterLabel }}, namespace, job, instance, resource) stalewatch_own_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state!=\"ok\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} == 1)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)), 0.001)",
@@ -2167,7 +2167,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports wait times","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":51,"w":12,"h":9},
+            "gridPos": {"x":0,"y":51,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2230,7 +2230,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Needs the sidecar","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":51,"w":12,"h":9},
+            "gridPos": {"x":0,"y":60,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2267,7 +2267,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":60,"w":12,"h":9},
+            "gridPos": {"x":0,"y":69,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2329,7 +2329,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":60,"w":12,"h":9},
+            "gridPos": {"x":12,"y":69,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2416,7 +2416,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":70,"w":24,"h":8},
+            "gridPos": {"x":0,"y":79,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2460,7 +2460,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeues have fired yet, or no controller reports how late they fire","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":78,"w":24,"h":9},
+            "gridPos": {"x":0,"y":87,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2540,7 +2540,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":87,"w":24,"h":8},
+            "gridPos": {"x":0,"y":96,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #E","Value #F"]},"alias":"Runs are late by","timeSeries":false}},
@@ -2609,7 +2609,7 @@ generated: {
           },
         ],
         "title": "Are the controllers responding on time?",
-        "gridPos": {"x":0,"y":69,"w":24,"h":1},
+        "gridPos": {"x":0,"y":78,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -2623,7 +2623,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":96,"w":12,"h":9},
+            "gridPos": {"x":0,"y":105,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2650,7 +2650,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":96,"w":12,"h":9},
+            "gridPos": {"x":12,"y":105,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2684,7 +2684,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":105,"w":24,"h":9},
+            "gridPos": {"x":0,"y":114,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2711,7 +2711,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":114,"w":24,"h":9},
+            "gridPos": {"x":0,"y":123,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2748,7 +2748,7 @@ generated: {
           },
         ],
         "title": "Are the queues draining?",
-        "gridPos": {"x":0,"y":95,"w":24,"h":1},
+        "gridPos": {"x":0,"y":104,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -2792,7 +2792,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":124,"w":24,"h":8},
+            "gridPos": {"x":0,"y":133,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2859,7 +2859,7 @@ generated: {
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":123,"w":24,"h":1},
+        "gridPos": {"x":0,"y":132,"w":24,"h":1},
       },
     ],
   },
@@ -3142,7 +3142,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
+            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
             "refId": "F",
             "instant": true,
             "format": "table",
@@ -3154,7 +3154,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
+            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
             "refId": "H",
             "instant": true,
             "format": "table",
@@ -3166,7 +3166,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(workqueue_unfinished_work_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} / (workqueue_longest_running_processor_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 60), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
+            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(workqueue_unfinished_work_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} / (workqueue_longest_running_processor_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 60), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
             "refId": "J",
             "instant": true,
             "format": "table",
@@ -3217,7 +3217,7 @@ generated: {
             "legendFormat": "{{ "{{" }}controller}} in {{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}",
           },
           {
-            "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
+            "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
             "refId": "B",
             "range": true,
             "interval": "1m",
@@ -3299,13 +3299,13 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) (((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\"))\n  / on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left () max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
+            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) (((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\"))\n  / on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left () max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
             "refId": "C",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
+            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
             "refId": "D",
             "instant": true,
             "format": "table",
@@ -3323,7 +3323,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "60 * label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
+            "expr": "60 * label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0, \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
             "refId": "G",
             "instant": true,
             "format": "table",
@@ -3335,7 +3335,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
+            "expr": "label_replace(max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), \"cause\", \"all causes\", \"\", \"\")",
             "refId": "I",
             "instant": true,
             "format": "table",
@@ -3550,7 +3550,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}",
               },
               {
-                "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
+                "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
                 "refId": "B",
                 "range": true,
                 "interval": "1m",
@@ -3564,7 +3564,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}, stuck",
               },
               {
-                "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(workqueue_unfinished_work_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} / (workqueue_longest_running_processor_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 60), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
+                "expr": "topk(10, max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(workqueue_unfinished_work_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} / (workqueue_longest_running_processor_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 60), \"controller\", \"$1\", \"name\", \"(.+)\")\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0))",
                 "refId": "D",
                 "range": true,
                 "interval": "1m",
