@@ -15,6 +15,8 @@ const CONFIG = { ...alertmanagerFile() };
 /** Late enough for the slowest alert to fire. */
 const REPAIR = 90;
 const MINUTES = 105;
+const DOWN = "StalewatchControllerDown";
+const GONE = "StalewatchControllerGone";
 
 /** Changes that give a case the form in which it follows its causes. */
 const LASTING_FORMS: Readonly<Record<string, Changes>> = {
@@ -51,7 +53,9 @@ const pairs = ofPrograms.flatMap((cause) => {
   const hidden = ofPrograms
     .filter(({ alert }) => isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(alert)))
     // These can't be due together, because only a controller that finishes reconciles fails to drain its queue.
-    .filter(({ alert }) => !/Controller(?:Stopped|Down)/.test(cause.alert) || alert !== "StalewatchQueueNotDraining");
+    .filter(({ alert }) => !/Controller(?:Stopped|Down)/.test(cause.alert) || alert !== "StalewatchQueueNotDraining")
+    // The replica that is down here keeps its target, so the program isn't gone.
+    .filter(({ alert }) => cause.alert !== DOWN || alert !== GONE);
   return hidden.map((symptom) => ({ name: `${cause.alert} and ${symptom.alert}`, cause, symptom }));
 });
 
@@ -70,6 +74,14 @@ function replica(instance: string): Series {
   return series("workqueue_depth", { ...OPERATOR, instance, name: "idle" }, 0, 0);
 }
 
+/** Returns the series that let the cause and the symptom be due at the same time. */
+function contextOf(cause: string, symptom: string): Series[] {
+  if (symptom === GONE) return [];
+  // A program isn't down if its other replica runs without an election.
+  const standby = series("leader_election_master_status", { ...OPERATOR, instance: "b", name: "lock" }, 0, 0);
+  return cause === DOWN ? [replica("a"), standby] : [replica("a")];
+}
+
 describe.skipIf(promtoolMissing)("a cause and its symptom", () => {
   let fired: FiredAlert[][];
 
@@ -77,7 +89,8 @@ describe.skipIf(promtoolMissing)("a cause and its symptom", () => {
     const scenarios = pairs.map(({ cause, symptom }) => {
       // The symptom must not fire first, because Alertmanager can't take back a notification.
       const later = START + Math.max(0, cause.minutes[0] - symptom.minutes[0]);
-      return { series: [...inProgram(cause, "a", START), ...inProgram(symptom, "b", later), replica("a")] };
+      const context = contextOf(cause.alert, symptom.alert);
+      return { series: [...inProgram(cause, "a", START), ...inProgram(symptom, "b", later), ...context] };
     });
     // Two alerts fire all the time, which fills a batch of promtool twice as fast.
     const batches = Map.groupBy(scenarios, (_, index) => Math.floor(index / 12));
