@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
@@ -52,6 +53,7 @@ type adds struct {
 	last      moment
 	isLastLow bool
 	blamed    blamedEvent
+	sources   sources
 	// events is nil without a tracer provider.
 	events *confirmedEvents
 }
@@ -67,6 +69,8 @@ type causes[request comparable] struct {
 	pending       pendingEvents
 	origins       origins
 	loops         writeLoops[request]
+	// watched has the types that have enqueued a request, in the order of their bits in sources.
+	watched []schema.GroupResource
 	// Both maps are nil without the queue of Gate.Options.
 	queued map[request]adds
 	taken  map[request]adds
@@ -102,8 +106,12 @@ func (c *causes[request]) add(req request, priority int, now moment) {
 	noted.last = now
 	noted.isLastLow = priority == handler.LowPriority
 	named, isNamed := any(req).(reconcile.Request)
-	if c.cluster != nil && !noted.isLastLow {
-		if delivered, isFound := c.cluster.root().deliveries.find(named.NamespacedName); isFound {
+	if c.cluster != nil {
+		delivered, isFound, isCertain := c.cluster.root().deliveries.find(named.NamespacedName)
+		if isCertain && delivered.scope != nil && (delivered.isListed || !noted.isLastLow) {
+			noted.sources |= c.sourceOf(delivered.scope.GroupResource())
+		}
+		if isFound && !delivered.isListed && !noted.isLastLow {
 			noted.blamed = c.origins.blame(noted.blamed, delivered, named.NamespacedName)
 			c.loops.enqueued(req, delivered.object)
 		}
@@ -117,6 +125,25 @@ func (c *causes[request]) add(req request, priority int, now moment) {
 		}
 	}
 	c.queued[req] = noted
+}
+
+// sources is a set of the types whose events have enqueued a request. Each enqueues it again when it resyncs.
+type sources uint64
+
+// sourceOf returns the empty set from the 65th type on. The caller holds the mutex.
+func (c *causes[request]) sourceOf(resource schema.GroupResource) sources {
+	at := slices.Index(c.watched, resource)
+	if at < 0 {
+		at = len(c.watched)
+		c.watched = append(c.watched, resource)
+	}
+	return 1 << at
+}
+
+func (c *causes[request]) sourcesOf(req request) sources {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.taken[req].sources
 }
 
 func (c *causes[request]) addRetry(req request, due moment) {

@@ -156,6 +156,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 	// A panic leaves this error in place, and continues to the controller.
 	err = errPanic
 	begun.estimate = g.resyncs.begin(ctx, g.name, req)
+	begun.estimate.sources = g.causes.sourcesOf(req)
 	g.running.add(current, begun.at)
 	defer func() {
 		g.running.remove(current)

@@ -77,23 +77,21 @@ type timedHandler struct {
 func (t *timedHandler) OnAdd(object any, isInFirstList bool) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	if !isInFirstList {
-		defer t.deliver(nil, object).end(t)
-	}
+	defer t.deliver(nil, object, isInFirstList).end(t)
 	t.next.OnAdd(object, isInFirstList)
 }
 
 func (t *timedHandler) OnUpdate(old, object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	defer t.deliver(old, object).end(t)
+	defer t.deliver(old, object, false).end(t)
 	t.next.OnUpdate(old, object)
 }
 
 func (t *timedHandler) OnDelete(object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	defer t.deliver(nil, object).end(t)
+	defer t.deliver(nil, object, false).end(t)
 	t.next.OnDelete(object)
 }
 

@@ -25,6 +25,8 @@ type delivery struct {
 	object  metav1.Object
 	// keepsSpec is true for an update that leaves the generation as it was.
 	keepsSpec bool
+	// isListed is true for an object of the first list, which isn't a change.
+	isListed bool
 }
 
 // deliveries has those of one manager, the oldest first.
@@ -35,7 +37,7 @@ type deliveries struct {
 }
 
 // deliver notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
-func (t *timedHandler) deliver(old, item any) *deliveries {
+func (t *timedHandler) deliver(old, item any, isListed bool) *deliveries {
 	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
 	}
@@ -43,7 +45,7 @@ func (t *timedHandler) deliver(old, item any) *deliveries {
 	if !isObject || t.informer == nil {
 		return nil
 	}
-	started := delivery{handler: t, scope: t.informer.scope.Load(), object: object}
+	started := delivery{handler: t, scope: t.informer.scope.Load(), object: object, isListed: isListed}
 	if before, isUpdate := old.(metav1.Object); isUpdate {
 		if before.GetResourceVersion() == object.GetResourceVersion() {
 			return nil
@@ -70,22 +72,26 @@ func (d *deliveries) end(of *timedHandler) {
 	}
 }
 
-// find prefers an event of the requested object or of one that it owns, and otherwise takes the latest.
-func (d *deliveries) find(request types.NamespacedName) (delivery, bool) {
+// find prefers an event of the requested object or of one that it owns, and otherwise takes the latest. isCertain is
+// false if the request may have come from an event of another type.
+func (d *deliveries) find(request types.NamespacedName) (found delivery, isFound, isCertain bool) {
 	if d.count.Load() == 0 {
-		return delivery{}, false
+		return delivery{}, false, false
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if len(d.current) == 0 {
-		return delivery{}, false
+		return delivery{}, false, false
 	}
-	for _, each := range d.current[:len(d.current)-1] {
+	latest := d.current[len(d.current)-1]
+	isCertain = true
+	for _, each := range d.current {
 		if each.hasName(request) || each.isOwnedBy(request) {
-			return each, true
+			return each, true, true
 		}
+		isCertain = isCertain && each.scope == latest.scope
 	}
-	return d.current[len(d.current)-1], true
+	return latest, true, isCertain
 }
 
 func (d delivery) hasName(request types.NamespacedName) bool {

@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"context"
 	"maps"
+	"math/bits"
 	"slices"
 	"sync"
 	"time"
@@ -50,8 +51,9 @@ const minKept = 1000
 type estimated struct {
 	isCounted bool
 	// known is its entry in last. Without one, added is its name if a cache has the object.
-	known *time.Duration
-	added types.NamespacedName
+	known   *lastReconcile
+	added   types.NamespacedName
+	sources sources
 }
 
 // begin is for the start of a reconcile. Requests of other types than reconcile.Request name no object, and get no
@@ -99,10 +101,9 @@ func (e *resyncEstimate) record(ended estimated, took time.Duration, err error) 
 		e.failures++
 	}
 	if ended.known != nil {
-		*ended.known = took
+		*ended.known = lastReconcile{took, ended.known.sources | ended.sources}
 	} else if ended.added.Name != "" {
-		first := took
-		e.last[ended.added] = &first
+		e.last[ended.added] = &lastReconcile{took, ended.sources}
 	}
 	// Each scrape removes the deleted objects too, but a program may never be scraped.
 	if len(e.last) > 2*max(e.kept, minKept) {
@@ -115,6 +116,8 @@ func (e *resyncEstimate) record(ended estimated, took time.Duration, err error) 
 type resyncCost struct {
 	objects int
 	work    time.Duration
+	// reconciles counts each object once for every type that enqueues it.
+	reconciles int
 }
 
 // sweep forgets deleted objects, and updates the cost of the others. The caller holds the mutex.
@@ -132,10 +135,14 @@ func (e *resyncEstimate) sweep() {
 	}
 	e.costs = map[schema.GroupResource]resyncCost{}
 	for resource, cached := range byType {
-		for name, took := range cached {
-			e.costs[resource] = resyncCost{e.costs[resource].objects + 1, e.costs[resource].work + *took}
+		var cost resyncCost
+		for name, last := range cached {
+			cost.objects++
+			cost.work += last.took
+			cost.reconciles += max(1, bits.OnesCount64(uint64(last.sources)))
 			delete(known, name)
 		}
+		e.costs[resource] = cost
 	}
 	for name := range known {
 		delete(e.last, name)
@@ -143,7 +150,12 @@ func (e *resyncEstimate) sweep() {
 	e.kept = len(e.last)
 }
 
-type durations = map[types.NamespacedName]*time.Duration
+type lastReconcile struct {
+	took    time.Duration
+	sources sources
+}
+
+type durations = map[types.NamespacedName]*lastReconcile
 
 // cachedAmong returns those of the known objects that the caches have, by type. It fails if a store is blocked.
 func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupResource]durations, isRead bool) {
@@ -159,8 +171,8 @@ func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupRe
 		}
 		for _, key := range keys {
 			name, _ := toolscache.ParseObjectName(key)
-			if took := known[name.AsNamespacedName()]; took != nil {
-				byType[resource][name.AsNamespacedName()] = took
+			if last := known[name.AsNamespacedName()]; last != nil {
+				byType[resource][name.AsNamespacedName()] = last
 			}
 		}
 	}

@@ -9,11 +9,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The TypeScript library exports the first two without "estimated", because it knows its resyncs. Here they are
+// The TypeScript library exports the objects and their duration without "estimated", because it knows its resyncs. Here they are
 // inferred from the objects that the controller has reconciled.
 var (
 	estimatedObjects = prometheus.NewDesc("stalewatch_sync_period_estimated_objects",
 		"Number of cached objects that the controller has reconciled, and so expects from a resync.",
+		[]string{"controller"}, nil)
+	estimatedReconciles = prometheus.NewDesc("stalewatch_sync_period_estimated_reconciles",
+		"Expected reconciles per sync period: one per object for each type that has enqueued it.",
 		[]string{"controller"}, nil)
 	estimatedSeconds = prometheus.NewDesc("stalewatch_sync_period_estimated_reconcile_seconds",
 		"Mean duration of the last reconcile of each object that the controller expects from a resync.",
@@ -22,7 +25,7 @@ var (
 		"Recommended sync period. Absent without enough data, or if no period would help.", []string{"controller"}, nil)
 
 	resyncCollector = collector{
-		[]*prometheus.Desc{estimatedObjects, estimatedSeconds, recommendedSeconds}, collectResyncs,
+		[]*prometheus.Desc{estimatedObjects, estimatedReconciles, estimatedSeconds, recommendedSeconds}, collectResyncs,
 	}
 )
 
@@ -59,6 +62,7 @@ func collectResyncs(out chan<- prometheus.Metric) {
 			continue
 		}
 		out <- gaugeValue(estimatedObjects, measured.Objects, controller)
+		out <- gaugeValue(estimatedReconciles, measured.reconciles, controller)
 		if measured.Objects > 0 {
 			out <- gaugeValue(estimatedSeconds, measured.ReconcileSeconds, controller)
 		}
@@ -81,6 +85,8 @@ type workload struct {
 	SyncPeriodSeconds float64
 	HistorySeconds    float64
 
+	// reconciles is the number per period, which exceeds Objects if the controller owns or watches other types.
+	reconciles   float64
 	cluster      *cluster
 	dropsResyncs bool
 }
@@ -133,7 +139,7 @@ func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
 	// The first list takes the place of the first resync, which controller-runtime skips.
 	rounds := 1.0
 	if period > 0 {
-		rounds = max(1, history/period)
+		rounds += max(0, history/period-1) * float64(cost.reconciles) / float64(max(1, cost.objects))
 	}
 	return workload{
 		Objects:           float64(cost.objects),
@@ -143,6 +149,7 @@ func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
 		ErrorShare:        float64(e.failures) / float64(e.reconciles),
 		SyncPeriodSeconds: period,
 		HistorySeconds:    history,
+		reconciles:        float64(cost.reconciles),
 		cluster:           e.cluster,
 		dropsResyncs:      e.dropsResyncs(cost.objects, history, period),
 	}, true
@@ -164,7 +171,7 @@ var usualPeriods = []float64{
 func (w workload) recommendedPeriod() float64 {
 	// The workers may be 70 % busy, and a resync may take half of a period, which informers shorten by up to a tenth.
 	free := 0.9 * min(0.7-w.ChangeLoad, (1-w.ChangeLoad)/2)
-	work := w.Objects * w.ReconcileSeconds / (1 - w.ErrorShare) / w.Workers
+	work := max(w.Objects, w.reconciles) * w.ReconcileSeconds / (1 - w.ErrorShare) / w.Workers
 	safe := max(work/free, w.ReconcileSeconds)
 	if w.Objects == 0 || w.dropsResyncs || w.ErrorShare > 0.2 || free <= 0 || safe > day {
 		return 0

@@ -13,12 +13,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 const (
 	objectsMetric     = "stalewatch_sync_period_estimated_objects"
+	reconcilesMetric  = "stalewatch_sync_period_estimated_reconciles"
 	secondsMetric     = "stalewatch_sync_period_estimated_reconcile_seconds"
 	recommendedMetric = "stalewatch_sync_period_recommended_seconds"
 )
@@ -68,6 +71,30 @@ func TestAResyncHasTheObjectsThatWereReconciledAndStillExist(t *testing.T) {
 	o.expectMetric(0, objectsMetric)
 	o.expectMetric(-1, secondsMetric)
 	o.expectMetric(-1, recommendedMetric)
+}
+
+func TestAnObjectCountsOnceForEachTypeThatEnqueuesIt(t *testing.T) {
+	for name, hasPriorities := range map[string]bool{"queue": false, "priority queue": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			isController := true
+			existing := []client.Object{secret("a"), secret("b"), configMap("of-a"), configMap("also-of-a")}
+			for _, child := range existing[2:] {
+				child.SetOwnerReferences([]metav1.OwnerReference{
+					{APIVersion: "v1", Kind: "Secret", Name: "a", UID: "a", Controller: &isController},
+				})
+			}
+			o := start(t, setup{existing: existing, options: func(options *manager.Options) {
+				options.Controller.UsePriorityQueue = &hasPriorities
+			}})
+			gate := NewGate(o.name, idleReconciler)
+			o.must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
+				Owns(&corev1.ConfigMap{}).WithOptions(gate.Options(o.manager)).Complete(gate))
+			o.eventually("a counts twice, and b once", func() bool {
+				return o.metric(objectsMetric) == 2 && o.metric(reconcilesMetric) == 3
+			})
+		})
+	}
 }
 
 func TestANamesakeDoesNotCountForADeletedObject(t *testing.T) {

@@ -65,6 +65,13 @@ export const GO_ONLY: readonly MetricDefinition[] = [
     stability: "ALPHA",
   },
   {
+    name: "stalewatch_sync_period_estimated_reconciles",
+    type: "gauge",
+    help: "Expected reconciles per sync period: one per object for each type that has enqueued it.",
+    labels: { controller: "open" },
+    stability: "ALPHA",
+  },
+  {
     name: "stalewatch_sync_period_estimated_reconcile_seconds",
     type: "gauge",
     help: "Mean duration of the last reconcile of each object that the controller expects from a resync.",

@@ -1,7 +1,7 @@
 // Measures how busy a controller has been recently, and what caused its reconciles.
 //
 // Suppose that it was idle for 50 minutes, and that most reconciles have failed for the last ten. The hour's average
-// would look harmless. So we start from the last 120 scrapes, and narrow that down to the time since it got stuck,
+// would look harmless. So we start from the last 120 scrapes, and narrow that down to the time since it got
 // overloaded or started failing. The TypeScript library counts its triggers. For other controllers we infer them, and
 // list every possible cause where the metrics can't tell.
 import type { Cause, MeasuredLoad, Values, Work } from "../library/tuning/index.ts";
@@ -46,8 +46,7 @@ export function measureLoad(
   const all = [...lives, ...listing];
   if (all.every(({ length }) => length === 0)) return undefined;
   const latest = busiestSteps(recent(all, rhythm.resyncs.syncPeriodSeconds));
-  const stuck = sinceStuck(latest);
-  const steps = stuck ?? sinceFailing(isOverloaded ? sinceBacklog(latest) : latest);
+  const steps = sinceFailing(isOverloaded ? sinceBacklog(latest) : latest);
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
   const parts =
@@ -67,7 +66,7 @@ export function measureLoad(
     hangingWorkers: 0,
     workers: known.workers ?? workersOf(steps) ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? threeDigits(Math.min(1, total(steps, "errors") / reconciles)) : null,
-    isBacklogged: stuck !== undefined || isOverloaded || isAlwaysDeep(steps),
+    isBacklogged: isOverloaded || isAlwaysDeep(steps),
     parts: reconciles > 0 ? computeShares(parts) : [],
   };
 }
@@ -99,26 +98,9 @@ function busyWorkersOf(steps: readonly QueueStep[]): number {
   return total(steps, "workSeconds") / total(steps, "seconds");
 }
 
-/**
- * Prometheus repeats a vanished process's last sample for this long unless it's marked stale. That looks like a stuck
- * queue, so a real one must last longer.
- */
-const LOOKBACK_SECONDS = 300;
-/** Workers only count as stuck after this many times their mean reconcile duration, so that slow ones don't. */
+/** A worker counts as stuck after this long, and after this many times the mean reconcile duration. */
+const STUCK_SECONDS = 300;
 const STUCK_DURATIONS = 5;
-
-/**
- * Returns the trailing steps in which keys waited and no reconcile finished, if that has lasted long enough. We can't
- * go by work time, because a stuck reconcile hasn't reported any.
- */
-function sinceStuck(steps: readonly QueueStep[]): readonly QueueStep[] | undefined {
-  const moved = steps.findLastIndex(
-    ({ reconciles, depthBefore, depth }) => reconciles > 0 || Math.min(depthBefore, depth) <= 0,
-  );
-  const stuck = steps.slice(moved + 1);
-  const usualSeconds = total(steps, "workSeconds") / total(steps, "reconciles") || 0;
-  return total(stuck, "seconds") > Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds) ? stuck : undefined;
-}
 
 /**
  * Returns a lower bound for the number of stuck workers. Their reconciles aren't in any histogram yet, so we divide the
@@ -126,7 +108,7 @@ function sinceStuck(steps: readonly QueueStep[]): readonly QueueStep[] | undefin
  */
 export function hangingWorkersOf(load: MeasuredLoad, longestSeconds = 0, unfinishedSeconds = 0): number {
   const usualSeconds = load.busyWorkers / load.reconcilesPerSecond || 0;
-  if (longestSeconds <= Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds)) return 0;
+  if (longestSeconds <= Math.max(STUCK_SECONDS, STUCK_DURATIONS * usualSeconds)) return 0;
   return Math.max(1, Math.ceil(unfinishedSeconds / longestSeconds - 0.1));
 }
 

@@ -21,6 +21,7 @@ import {
   readGauges,
   readKubernetesMinor,
   readProcess,
+  readResyncedKeys,
   readSeries,
   readSkips,
   readWaits,
@@ -73,7 +74,9 @@ export async function measureController(
   const exported = { ...inputsOfWork(work, actual), ...gauges };
   const known = { ...exported, ...given };
   const fromSeconds = now === undefined ? undefined : now - (points - 1) * interval;
-  const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
+  const resync = await withWatchedTypes(reader, estimate, known);
+  const measured = measureHistory([...replicas.values()], valuesOf(known), resync, fromSeconds);
+  const faults = await readFaults(reader, lives, recentPoints, endedSecondsAgo);
   const parts = partsOfWork(work);
   const longestRunning = reader.queueMetric(LONGEST_RUNNING);
   // Drop inputs whose counter doesn't exist, because their 0 isn't a measurement.
@@ -84,7 +87,7 @@ export async function measureController(
   return {
     ...measured,
     ...recentWork,
-    faults: await readFaults(reader, lives, recentPoints, endedSecondsAgo),
+    faults,
     isReconciling: Boolean(life.at(-1)?.longestRunning),
     loopingObjects: await reader.gauge(reader.controllerMetric("stalewatch_write_loop_objects")),
     slowestSeconds: await reader.gauge(
@@ -99,6 +102,7 @@ export async function measureController(
     load: measured.load && {
       ...measured.load,
       ...(parts.length > 0 && { parts }),
+      ...(faults.stall && { isBacklogged: true }),
       hangingWorkers: hangingWorkersOf(
         measured.load,
         await reader.gauge(longestRunning),
@@ -117,6 +121,15 @@ export async function measureController(
       ...(measured.notes ?? []),
     ],
   };
+}
+
+/** The model has one number of objects for resyncs and requeues, and an object that requeues does so only once. */
+async function withWatchedTypes(
+  reader: SeriesReader,
+  estimate: Inputs | undefined,
+  known: Inputs,
+): Promise<Inputs | undefined> {
+  return estimate && !known.requeueAfterSeconds ? { ...estimate, ...(await readResyncedKeys(reader)) } : estimate;
 }
 
 async function explainIfUnmeasurable(

@@ -18,6 +18,7 @@ import { OVERLOAD_SCRAPES, type QueueScrape, type RecentColumn } from "./steps.t
 
 const TRIGGERS = "stalewatch_reconcile_triggers_total";
 const ESTIMATED_OBJECTS = "stalewatch_sync_period_estimated_objects";
+const ESTIMATED_RECONCILES = "stalewatch_sync_period_estimated_reconciles";
 const ESTIMATED_SECONDS = "stalewatch_sync_period_estimated_reconcile_seconds";
 export const LONGEST_RUNNING = "workqueue_longest_running_processor_seconds";
 
@@ -59,6 +60,13 @@ export async function readEstimate(reader: SeriesReader): Promise<Inputs | undef
       reconcileSeconds: await reader.gauge(reader.controllerMetric(ESTIMATED_SECONDS)),
     }),
   };
+}
+
+/** Reads the Go package's count of the objects, once for each type that the controller owns or watches. */
+export async function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
+  return inputsFrom(ESTIMATED_RECONCILES, {
+    objects: await reader.gauge(reader.controllerMetric(ESTIMATED_RECONCILES)),
+  });
 }
 
 type QueueSeries = Readonly<Record<Exclude<keyof QueueScrape, "atSeconds" | RecentColumn>, readonly PromSeries[]>>;

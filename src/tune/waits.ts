@@ -51,7 +51,6 @@ export function measureWait(
   const unclear = afterStart.filter(
     ({ step }) => bursts.get(step)?.delaysOthers === false && bursts.get(step)?.isGuess,
   );
-  const stalled = stalledWait(steps);
   const present = new Set(steps.slice(-presentSteps(intervalOf(steps))));
   const latest = all.filter(({ step }) => present.has(step) && bursts.get(step)?.delaysOthers !== false);
   const worstOf = (waits: readonly StepWait[]): Backlog | undefined => {
@@ -61,8 +60,8 @@ export function measureWait(
   return {
     seconds: total(steps, "seconds"),
     isCounted,
-    nowSeconds: stalled?.seconds ?? meanWait(latest),
-    worst: worstOf([...changeWaits, ...(stalled ? [stalled] : [])]),
+    nowSeconds: meanWait(latest),
+    worst: worstOf(changeWaits),
     unclear: worstOf(unclear),
   };
 }
@@ -92,23 +91,6 @@ function keyWait(
   const hasLowKeys = priorityQueue && (step.depth > urgentDepth || step.depthBefore > urgentBefore);
   const ahead = hasLowKeys ? (Math.max(urgentDepth, urgentBefore) * step.seconds) / count : Infinity;
   return [{ step, seconds: Math.min(waitSeconds / count, ahead), count }];
-}
-
-/** Slow reconciles also leave steps in which none ends, so a stall must last this many times their mean duration. */
-const STALL_DURATIONS = 3;
-
-/**
- * Returns the wait so far if all workers are blocked. The histogram doesn't show it, because it only has waits that
- * have ended.
- */
-function stalledWait(steps: readonly QueueStep[]): StepWait | undefined {
-  const moved = steps.findLastIndex(
-    ({ reconciles, waits, depthBefore }) => reconciles > 0 || waits || depthBefore <= 0,
-  );
-  const seconds = total(steps.slice(moved + 1), "seconds");
-  const usualSeconds = total(steps, "workSeconds") / total(steps, "reconciles") || 0;
-  const step = steps.at(-1);
-  return step && step.depth > 0 && seconds > STALL_DURATIONS * usualSeconds ? { step, seconds, count: 1 } : undefined;
 }
 
 /** Keys that arrived all at once, as those of a resync do. */

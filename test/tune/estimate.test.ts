@@ -63,7 +63,7 @@ describe("before the first resync of a controller with go/stalewatch", () => {
       },
     });
     expect(textOf(advice)).toMatch(
-      /^--sync-period: keep 10h \(estimate: 10m to 24h; .*an estimate from 2000 objects and 40ms .* SyncPeriod: ptr\.To\(10 \* time\.Hour\) .*Owns or Watches/,
+      /^--sync-period: keep 10h \(estimate: 10m to 24h; .*an estimate from 2000 objects and 40ms .* SyncPeriod: ptr\.To\(10 \* time\.Hour\) .*GenerationChangedPredicate/,
     );
     expect(rankingOf(advice)).toContain("For 1 of them, the period looks fine, but that is an estimate");
   });
@@ -105,6 +105,11 @@ describe("before the first resync of a controller with go/stalewatch", () => {
 
   it("estimates for a controller that has been idle since its first list", async () => {
     expect(await tune(started(20, () => -30))).toMatchObject({ decision: "keep", isEstimate: true });
+  });
+
+  it("counts each object once for every type that enqueues it", async () => {
+    const { inputs, rangeSeconds } = await tune(started(20), { stalewatch_sync_period_estimated_reconciles: 6_000 });
+    expect([inputs.objects?.value, rangeSeconds?.[0]]).toEqual([6_000, 1_200]);
   });
 
   it("prefers the flags", async () => {

@@ -22,7 +22,15 @@ it.each([
   [1.5, "catching-up"],
   [3, "not-working"],
 ])("%d minutes into a deadlock, the state is %s, and there's nothing to paste", async (minutes, state) => {
-  expect(await after([[10 + minutes, { deadlocksAt: 10 }]])).toMatchObject({ state, apply: null });
+  expect(await after([[10 + minutes, { deadlocksAt: 10 }]])).toMatchObject({
+    state,
+    apply: null,
+    load: { isBacklogged: true },
+  });
+});
+
+it("counts a stall as the wait, which the histogram can't show", async () => {
+  expect((await after([[20, { deadlocksAt: 10, workers: 10 }]])).wait.nowSeconds).toBeGreaterThan(500);
 });
 
 it("gives workers to a controller whose reconciles all take minutes", async () => {

@@ -167,28 +167,6 @@ describe("several replicas", () => {
   });
 });
 
-const hangingFor = (count: number, depth: number, workSeconds = 3): readonly QueueScrape[] =>
-  scrapes(200, (at) =>
-    at < 200 - count ? { adds: 60, workSeconds } : { adds: at === 200 - count ? depth : 0, reconciles: 0, depth },
-  );
-
-describe("workers that hang", () => {
-  it.each([
-    [40, 500],
-    [150, 3],
-  ])("for %i scrapes while %i keys wait leave no headroom", (count, depth) => {
-    expect(adviceFor(hangingFor(count, depth)).load).toMatchObject({ headroom: 0, isBacklogged: true });
-  });
-
-  it.each([
-    ["no key waits", hangingFor(150, 0)],
-    ["it has just begun", hangingFor(5, 3)],
-    ["reconciles always take that long", hangingFor(15, 3, 60 * 400)],
-  ])("are not assumed if %s", (_, history) => {
-    expect(adviceFor(history).load?.isBacklogged).toBe(false);
-  });
-});
-
 it("has no load and no advice if only a standby is still scraped", () => {
   const instances = [scrapes(150, () => ({ adds: 60 })), scrapes(200, () => ({}))];
   expect(recommend("orders", measureHistory(instances, { workers: 1, objects: 100 }))).toMatchObject({

@@ -172,6 +172,15 @@ describe("the calls", () => {
     expect(await ask({ ...POLLER, intervals: { Poll: 300 } }, perMinute)).toMatchObject({ remedy, apply });
   });
 
+  it.each([
+    [{}, /make the sync period at least \d+ times as long\. Set --sync-period and --objects/],
+    [{ syncPeriodSeconds: 120, objects: 100 }, /less often\. Each resync still makes about 300 calls in one burst/],
+  ])("of resyncs get a longer period, with the flags %j", async (flags, verdict) => {
+    const perMinute = { callsQuery, callBudgetPerSecond: 1, callBudgetWindowSeconds: 60 };
+    const advice = await ask({ ...POLLER, intervals: {}, period: 120, minutes: 20 }, { ...perMinute, ...flags });
+    expect(advice.verdict).toMatch(verdict);
+  });
+
   it("don't meet a budget before the first requeues have come back", async () => {
     const advice = await ask({ ...POLLER, intervals: { Poll: 600 }, minutes: 6 }, { callsQuery, ...hourly(100) });
     expect(resultOf(advice, "call-budget")).toBe("not-checked");

@@ -30,15 +30,18 @@ export function judgeGoals(situation: Situation, state: State | null): readonly 
   return isWorking ? goals : goals.map((goal) => ({ ...goal, ...notChecked("The controller has to work first.") }));
 }
 
-export function reportWait({ measurement: { wait }, values }: Situation): ReportedWait | null {
+export function reportWait({ measurement: { wait, faults }, values }: Situation): ReportedWait | null {
   if (!wait) return null;
+  // The histogram only has waits that have ended, and none ends during a stall.
+  const stalled = faults?.stall && { waitSeconds: faults.stall.seconds, secondsAgo: 0 };
+  const worst = stalled && stalled.waitSeconds > (wait.worst?.waitSeconds ?? 0) ? stalled : wait.worst;
   return {
     basis: wait.isCounted ? "changes" : "keys",
     isHidden: values.workersLimitRate === true,
     seconds: wait.seconds,
-    nowSeconds: rounded(wait.nowSeconds),
-    worstSeconds: rounded(wait.worst?.waitSeconds),
-    worstSecondsAgo: wait.worst?.secondsAgo ?? null,
+    nowSeconds: rounded(stalled?.waitSeconds ?? wait.nowSeconds),
+    worstSeconds: rounded(worst?.waitSeconds),
+    worstSecondsAgo: worst?.secondsAgo ?? null,
   };
 }
 

@@ -157,7 +157,7 @@ export function periodGaps({ inputs, measurement, settings }: Situation): readon
       !inputs.requeueAfterSeconds &&
       "Whether the controller polls with RequeueAfter. If so, this answer leaves out that load: set --requeue-after.",
     measurement.isEstimate === true &&
-      "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
+      "The number of objects that a real resync enqueues (--objects). A predicate such as GenerationChangedPredicate may drop some or all of them.",
     inputs.objects?.source === ROUND_OF_REQUEUES &&
       "The number of objects (--objects). An object is counted twice here if reconciling it causes a write, because that triggers another reconcile.",
     !inputs.recoveredTriggers && settings.period !== undefined && "How often events are lost (--recovered-triggers).",

@@ -7,7 +7,7 @@ import { pluralize, roundedDuration } from "../base/index.ts";
 import { findCallRate, findOverspending, requeuesInStep } from "./calls.ts";
 import { findHiddenCause, mayFeedLoop } from "./checks.ts";
 import { periodicWork } from "./demand.ts";
-import type { LedgerEntry } from "./ledger.ts";
+import { isOf, type LedgerEntry } from "./ledger.ts";
 import { amount, percent } from "./limit.ts";
 import type { Plan } from "./remedy.ts";
 import { isPeriodGuessed } from "./settings.ts";
@@ -79,25 +79,42 @@ function describeThroughput({ busyWorkers, reconcilesPerSecond }: Throughput): s
 }
 
 function describeBudget(situation: Situation, { intervals }: Plan): readonly string[] {
-  const { measurement, values } = situation;
+  const { values } = situation;
   const isOver = findOverspending(situation) === "average";
   const excess = isOver
     ? "It makes more calls than --call-budget allows."
     : "Doing all of its work sooner would exceed --call-budget.";
-  const jitter = requeuesInStep(situation)
-    ? "Its objects requeue in step, so add jitter too, or the bursts stay as large as they are."
+  const bursts = describeBursts(situation);
+  if (intervals) return [excess, "Reconcile less often.", bursts];
+  const factor = Math.ceil((findCallRate(situation)?.perSecond ?? 0) / (values.callBudgetPerSecond ?? Infinity));
+  const longer = isOver && periodicWork(situation, undefined).length === 0 && describeLonger(situation, factor);
+  return longer ? [excess, longer, bursts] : [excess, "Raise that limit, or make fewer calls."];
+}
+
+/** Names the interval to lengthen, if we can tell which one causes the calls but not how long it should be. */
+function describeLonger({ measurement, values, largest, settings }: Situation, factor: number): string | false {
+  if ((measurement.pressure?.requeueShare ?? 0) >= 0.5) {
+    const ask = values.requeueAfterSeconds ? "" : " Set --requeue-after to the current interval to get the setting.";
+    return `Most reconciles requeue, so make that interval at least ${factor} times as long.${ask}`;
+  }
+  return (
+    isOf(largest, "resyncs") &&
+    settings.period !== undefined &&
+    values.objects === undefined &&
+    `Most reconciles look like resyncs, so make the sync period at least ${factor} times as long. Set --sync-period and --objects to get the setting.`
+  );
+}
+
+/** A longer interval lowers the average, but not the size of a burst. */
+function describeBursts(situation: Situation): string {
+  if (requeuesInStep(situation))
+    return "Its objects requeue in step, so add jitter too, or the bursts stay as large as they are.";
+  const { values, largest } = situation;
+  const { callBudgetPerSecond: budget = Infinity, callBudgetWindowSeconds: window = 1 } = values;
+  const burst = (values.objects ?? 0) * (values.callsPerReconcile ?? 0);
+  return isOf(largest, "resyncs") && values.resync === "batch" && burst > budget * window
+    ? `Each resync still makes about ${amount(burst)} calls in one burst, so put a rate limiter in front of them too.`
     : "";
-  if (intervals) return [excess, "Reconcile less often.", jitter];
-  const mayPoll = (measurement.pressure?.requeueShare ?? 0) >= 0.5 && periodicWork(situation, undefined).length === 0;
-  if (!mayPoll || !isOver) return [excess, "Raise that limit, or make fewer calls."];
-  const factor = (findCallRate(situation)?.perSecond ?? 0) / (values.callBudgetPerSecond ?? Infinity);
-  const ask = values.requeueAfterSeconds ? "" : "Set --requeue-after to the current interval to get the setting.";
-  return [
-    excess,
-    `Most reconciles requeue, so make that interval at least ${Math.ceil(factor)} times as long.`,
-    jitter,
-    ask,
-  ];
 }
 
 function describeLimit(situation: Situation, plan: Plan, cause: string): readonly string[] {
