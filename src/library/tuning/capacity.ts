@@ -67,7 +67,7 @@ function planLessWork(limit: Limit, situation: Situation, demand: Demand | undef
 const STEP_FACTOR = 5;
 const STEP_WORKERS = 15;
 
-export function sizeWorkers(situation: Situation, need: Need, qps?: number): Sizing {
+function sizeWorkers(situation: Situation, need: Need, qps?: number): Sizing {
   const { measurement, workers: today } = situation;
   const needed = Math.max(withMargin(need.busyWorkers), qps === undefined ? today + 1 : today);
   // A burst says little about how that many workers would get along.
