@@ -6,6 +6,7 @@ import { originalOf } from "./cached-form.ts";
 import { InformerRun, type InformerTarget, type InformerVerb } from "./informer-run.ts";
 import { INFORMER_METRICS } from "./metrics.ts";
 import { type ApplicationEnv, envOf } from "./settings.ts";
+import { Succession } from "./succession.ts";
 
 type Listener = (value: never) => unknown;
 
@@ -27,6 +28,7 @@ export class HealingInformer<T> implements ClientNodeInformer<T> {
   readonly scope: Scope;
   readonly #target: InformerTarget;
   readonly #ownOptions: MakeInformerOptions;
+  readonly #succession: Succession;
   #options: MakeInformerOptions;
   #env: ApplicationEnv;
   /** The arrays are replaced instead of modified, so that a listener can remove itself. */
@@ -50,6 +52,7 @@ export class HealingInformer<T> implements ClientNodeInformer<T> {
     this.resource = target.resource;
     this.scope = target.scope;
     this.#target = target;
+    this.#succession = new Succession(target, () => void this.stop());
     this.#options = this.#ownOptions = omitUndefined(options);
     this.#env = envOf(options, INFORMER_METRICS);
   }
@@ -66,6 +69,7 @@ export class HealingInformer<T> implements ClientNodeInformer<T> {
   }
 
   start(): Promise<void> {
+    this.#succession.started();
     this.#isStarted = true;
     return this.#ensureRun(true).whenAttempted();
   }
@@ -148,6 +152,12 @@ export class HealingInformer<T> implements ClientNodeInformer<T> {
       if (verb !== "connect" && verb !== "error") this.#undelivered.push([verb, value]);
       return;
     }
+    if (verb === "error") return this.#succession.report(() => this.#callListeners(verb, value));
+    if (verb !== "connect") this.#succession.worked();
+    this.#callListeners(verb, value);
+  }
+
+  #callListeners(verb: InformerVerb, value: unknown): void {
     for (const listener of this.#listeners[verb]) {
       callHandler(
         () => listener(value as never),

@@ -4,7 +4,7 @@ import { Registry } from "prom-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ClientNodeInformer, type ListFunction, makeInformer } from "../../../src/client-node.ts";
 import { resources } from "../../../src/index.ts";
-import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
+import { type LogFields, noopLog, sleep } from "../../../src/library/base/index.ts";
 import { parseWatchPath } from "../../../src/library/client-node/watch-path.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
@@ -220,6 +220,55 @@ describe("an informer", () => {
     await advance(1);
     expect([app.events, app.lists]).toEqual([["add a", "add b", "update a"], 1]);
     expect(app.errors.length).toSatisfy((count: number) => count > 0 && count < 15);
+  });
+});
+
+/** Runs `restart` five seconds after each error, in the handler's context as with `setTimeout`. */
+function restartAfterErrors({ informer }: ReturnType<typeof program>, restart: () => unknown): void {
+  informer.on("error", () => void sleep(cluster.clock, 5_000).then(restart));
+}
+
+/** Returns the indexes of the programs that get a Job that's created after an outage. */
+async function receiversAfterOutage(apps: readonly ReturnType<typeof program>[]): Promise<number[]> {
+  await advance(1);
+  cluster.faults.unreachable(true);
+  await advance(25);
+  cluster.faults.unreachable(false);
+  await advance(60);
+  create("a");
+  await advance(1);
+  await Promise.all([...apps.map(({ informer }) => informer.stop()), advance(1)]);
+  return apps.flatMap(({ events }, index) => (events.includes("add a") ? [index] : []));
+}
+
+describe("an informer that an error handler creates", () => {
+  it("replaces the one that failed, so that they don't multiply", async () => {
+    const apps: ReturnType<typeof program>[] = [];
+    const watch = (): void => {
+      const app = program();
+      if (apps.push(app) < 50) restartAfterErrors(app, watch);
+      void app.informer.start();
+    };
+    watch();
+    expect(await receiversAfterOutage(apps)).toEqual([apps.length - 1]);
+    expect(apps.length).toBeLessThan(20);
+  });
+
+  it.each<[string, string[], boolean, number[]]>([
+    ["is for other objects", ["/apis/batch/v1/namespaces/shop/jobs"], false, [0, 1]],
+    ["is the handler's second", [JOBS, JOBS], false, [1, 2]],
+    ["follows a restart of the one that failed", [JOBS], true, [0, 1]],
+  ])("replaces none if it %s", async (_, paths, restarts, receivers) => {
+    const first = program();
+    const apps = [first];
+    restartAfterErrors(first, () => {
+      if (apps.length > 1) return;
+      if (restarts) void first.informer.start();
+      apps.push(...paths.map((path) => program(listJobs, path)));
+      for (const { informer } of apps.slice(1)) void informer.start();
+    });
+    await first.start();
+    expect(await receiversAfterOutage(apps)).toEqual(receivers);
   });
 });
 
