@@ -131,26 +131,34 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
     ...(sender ? [sender] : []),
     ...others.map(({ write: writer, of }) => ({ write: writer.asBystander(), of })),
   ];
-  return { env: sender?.of.env, record: (send) => recordInAll(recorders, write, send) };
+  // Other controllers may be watching another cluster, where the written object doesn't exist.
+  const cache = (inContext ?? sender)?.of.cacheOf(write.resource);
+  return {
+    env: sender?.of.env,
+    record: (send) => recordInAll(recorders, write, cache ? () => sendAndShow(cache, write, send) : send),
+  };
 }
 
 async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite, send: Send): Promise<void> {
   let response: Promise<KubeObject | undefined> | undefined;
   // The first reconcile sends it, so that the request is in its span.
-  const once: Send = () => (response ??= sendAndShow(write, send));
+  const once: Send = () => (response ??= send());
   await Promise.allSettled(reconciles.map((one) => one.write.record(write, once)));
   await once();
 }
 
-/** Sends a write, and lets the informers of all running controllers show its response. */
-async function sendAndShow({ verb, resource, ref }: ForeignWrite, send: Send): Promise<KubeObject | undefined> {
-  const caches = new Set(controllers.values().flatMap((controller) => [controller.cacheOf(resource) ?? []].flat()));
-  const cached = Array.from(caches, (cache) => ({ cache, resource: cache.resource, scope: cache.scope }));
+/** Sends a write, and lets the cache show its response. */
+async function sendAndShow(
+  cache: Informer,
+  { verb, resource, ref }: ForeignWrite,
+  send: Send,
+): Promise<KubeObject | undefined> {
+  const cached = [{ cache, resource: cache.resource, scope: cache.scope }];
   let response: (KubeObject & { kind?: unknown }) | undefined;
   await overlayWrite(cached, resource, ref, async (onRemoved) => {
     response = await send();
     // The response may also be a Scale, or only metadata.
-    if (!response || response.kind !== cached[0]?.resource.kind) return undefined;
+    if (!response || response.kind !== cache.resource.kind) return undefined;
     if (verb !== "delete" || !isGone(response)) return response;
     onRemoved(response.metadata);
     return undefined;

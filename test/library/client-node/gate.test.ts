@@ -237,3 +237,33 @@ it("a change of an owned object triggers its cluster-scoped owner, whose kind an
   await Promise.all([running, cluster.settle({ advance: 1_000 })]);
   expect(keys).toEqual(["a", "a"]);
 });
+
+it("a reconcile's write shows at once in its controller's informer, but not in that of another cluster", async () => {
+  await using here = await EmbeddedCluster.start();
+  await using there = await EmbeddedCluster.start();
+  const stop = new AbortController();
+  const runs = [here, there].map((cluster) => {
+    const batch = batchOf(cluster);
+    const jobs = informerOf<V1Job>(cluster, "/apis/batch/v1/jobs", () => batch.listJobForAllNamespaces());
+    const controller = new InformerController("report", {
+      for: informerOf(cluster, "/apis/batch/v1/cronjobs", () => batch.listCronJobForAllNamespaces()),
+      owns: [jobs],
+      env: { clock: cluster.clock, log: noopLog },
+      reconcile: () => batch.createNamespacedJob({ namespace, body: { metadata: { name: "a" }, spec: { template } } }),
+    });
+    return { jobs, running: controller.run(stop) };
+  });
+  const advance = (): Promise<unknown> => Promise.all([here, there].map((one) => one.settle({ advance: 1_000 })));
+  await advance();
+  const cronJob = {
+    metadata: { name: "a", namespace },
+    spec: { schedule: "@daily", jobTemplate: { spec: { template } } },
+  };
+  here.faults.dropNext(resources.jobs, 1);
+  here.objects.create(resources.cronJobs, cronJob);
+  await advance();
+  const counts = runs.map(({ jobs }) => jobs.list().length);
+  stop.abort();
+  await Promise.all([...runs.map(({ running }) => running), advance()]);
+  expect(counts).toEqual([1, 0]);
+});
