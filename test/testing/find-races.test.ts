@@ -38,8 +38,24 @@ it("neither accuses a controller that runs one Job per generation, nor logs the 
   using warn = vi.spyOn(console, "warn");
   const program: FindRacesOptions["program"] = ({ signal, ...run }) =>
     managerOf(jobPerGeneration, true, run).run({ signal });
-  expect(differencesOf(await trial(jobPerGeneration, true, { program, try: ["late"] }))).toEqual([]);
+  expect(differencesOf(await trial(jobPerGeneration, true, { program, resource: "tasks" }))).toEqual([]);
   expect(warn).not.toHaveBeenCalled();
+});
+
+/** Takes the generation that it has handled from a write's response, which may already have the next one. */
+const missesLastGeneration: Reconcile = async (context) => {
+  const { object, cached, write } = context;
+  const name = `${object.metadata.name}-${object.metadata.generation}`;
+  if (object.status?.phase === `Ran${object.metadata.generation}`) return;
+  if (!cached(resources.jobs).get(`default/${name}`)) await createJob(context, name);
+  const stored = await write.patchStatus(object, { phase: "Running" });
+  await write.patchStatus(stored, { phase: `Ran${stored.metadata.generation}` });
+};
+
+it("accuses a controller that runs the first generation's Job, but not the last one's", async () => {
+  expect(differencesOf(await trial(missesLastGeneration, true, { resource: "tasks" }))).toEqual([
+    "tasks.example.com: after sample 1, remaining jobs.batch/a-2: 0 instead of 1",
+  ]);
 });
 
 const marksFailure =

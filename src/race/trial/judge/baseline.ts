@@ -165,10 +165,16 @@ export class Baseline {
     };
   }
 
-  /** A program that keeps one child per generation has one fewer if it only sees the second. It must still have one. */
+  /** A program that keeps one child per generation has one fewer if it only sees the second. It must still have the newest. */
   #mayBeOfSkippedGeneration(missing: Fact, all: readonly Fact[]): boolean {
     if (missing.kind !== "remains" || !missing.step || missing.step.position >= this.#skippingSteps) return false;
-    return all.some((fact) => fact.kind === "remains" && isSameTypeAndStep(fact, missing));
+    const siblingsIn = (facts: readonly Fact[] = []): readonly Fact[] =>
+      facts
+        .filter((fact) => fact.kind === "remains" && isSameTypeAndStep(fact, missing))
+        .map((fact) => this.#named(fact));
+    // Objects are listed in the order of their first write.
+    const newest = siblingsIn(this.#outcomes[0]?.facts).at(-1);
+    return siblingsIn(all).some(({ name }) => name === newest?.name);
   }
 
   #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
