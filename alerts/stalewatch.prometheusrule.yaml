@@ -620,7 +620,7 @@ spec:
         - alert: StalewatchObjectsFailing
           expr: |-
             time() - (
-            max by (cluster, namespace, resource, kind, owners, severity, sidecar) (
+            max by (cluster, namespace, resource, object_kind, owners, severity, sidecar) (
               label_replace(
                 (
                   stalewatch_object_alert_since_timestamp_seconds
@@ -637,10 +637,10 @@ spec:
             severity: "{{ $labels.severity }}"
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.kind }} objects are failing{{ with
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.object_kind }} objects are failing{{ with
               $labels.namespace }} in {{ . }}{{ end }}{{ with printf `time() * stalewatch_object_alert_info{cluster=%q,
-              namespace=~%q, resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*")
-              $labels.resource (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
+              namespace=~%q, resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*") (or
+              $labels.resource "") (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
               .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }}
               (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-

@@ -611,7 +611,7 @@ groups:
       - alert: StalewatchObjectsFailing
         expr: |-
           time() - (
-          max by (cluster, namespace, resource, kind, owners, severity, sidecar) (
+          max by (cluster, namespace, resource, object_kind, owners, severity, sidecar) (
             label_replace(
               (
                 stalewatch_object_alert_since_timestamp_seconds
@@ -628,12 +628,12 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.kind }} objects are failing{{ with $labels.namespace
-            }} in {{ . }}{{ end }}{{ with printf `time() * stalewatch_object_alert_info{cluster=%q, namespace=~%q,
-            resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*") $labels.resource (or
-            $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{ .Value | humanizeTimestamp
-            | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.object_kind }} objects are failing{{ with
+            $labels.namespace }} in {{ . }}{{ end }}{{ with printf `time() * stalewatch_object_alert_info{cluster=%q,
+            namespace=~%q, resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*") (or
+            $labels.resource "") (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
+            .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             The newest of them began to fail {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar
             }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch

@@ -1,6 +1,6 @@
 import { CLUSTER, type PanelSpec } from "./panels.ts";
 
-const ROW = "cluster, object_namespace, kind, name, reason, state, controller";
+const ROW = "cluster, object_namespace, object_kind, name, reason, state, controller";
 const MAX_ROWS = 200;
 
 /** The dashboard's namespace variable selects operators, so this table doesn't use it. */
@@ -24,7 +24,7 @@ export const failingObjects: PanelSpec = {
       verdicts: { critical: { color: "red" }, warning: { color: "orange" }, pending: { color: "yellow" } },
     },
     { heading: "Namespace", label: "object_namespace", width: 120 },
-    { heading: "Kind", label: "kind", width: 130 },
+    { heading: "Kind", label: "object_kind", width: 130 },
     {
       heading: "Name",
       label: "name",

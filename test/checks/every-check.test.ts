@@ -31,7 +31,8 @@ function severitiesOf(one: CheckCase): readonly (readonly [string, number])[] {
   const { infoMs = Number.POSITIVE_INFINITY, warningMs, criticalMs } = thresholdsOf(one);
   const warning = warningMs < criticalMs ? warningMs : Number.POSITIVE_INFINITY;
   const ages = Object.entries({ info: infoMs, warning, critical: criticalMs });
-  return ages.filter(([, ms]) => Number.isFinite(ms)).map(([severity, ms]) => [severity, one.since + ms / 1_000]);
+  const endsAtMs = (one.lasts ?? Number.POSITIVE_INFINITY) * 1_000;
+  return ages.filter(([, ms]) => ms < endsAtMs).map(([severity, ms]) => [severity, one.since + ms / 1_000]);
 }
 
 describe("the cases", () => {

@@ -71,7 +71,16 @@ export interface RuleGroup {
 }
 
 /** Labels that an alert may lack. In vmalert they are then nil, which is not a string, and a failed query drops the alert. */
-const OPTIONAL = new Set(["cluster", "namespace", "program", "program_id", "controller", "work_name", "owners"]);
+const OPTIONAL = new Set([
+  "cluster",
+  "namespace",
+  "program",
+  "program_id",
+  "controller",
+  "work_name",
+  "owners",
+  "resource",
+]);
 
 /**
  * Returns a template pipeline that runs a query. Each `%q` becomes the alert's value of the label before it, and after

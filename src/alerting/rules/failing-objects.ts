@@ -10,7 +10,7 @@ function exprWith({ ownerLabels }: Overrides): string {
   const scraped = relabel(fromSidecar(OBJECTS_SINCE), ["namespace", "$1", "object_namespace", "(.*)"]);
   const since = aggregated(
     "max",
-    "cluster, namespace, resource, kind, owners, severity, sidecar",
+    "cluster, namespace, resource, object_kind, owners, severity, sidecar",
     scraped,
     ownerLabels,
   );
@@ -30,7 +30,7 @@ export const failingObjectRules: RuleGroup = {
       when: "custom objects have been failing for an hour, according to their status",
       why: "There is one alert per type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering fires instead.",
       summary:
-        "{{ $labels.kind }} objects are failing{{ with $labels.namespace }} in {{ . }}{{ end }}" +
+        "{{ $labels.object_kind }} objects are failing{{ with $labels.namespace }} in {{ . }}{{ end }}" +
         `{{ with ${NAMES} }}{{ with first . }}: {{ .Labels.objects }}${AS_OF_VALUE}{{ end }}{{ else }}${AS_OF}{{ end }}`,
       description: "The newest of them began to fail {{ $value | humanizeDuration }} ago.",
       next: inSidecar("stalewatch controllers {{ $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}"),

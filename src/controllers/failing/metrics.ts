@@ -1,7 +1,7 @@
 import type { MetricDefinition } from "../../library/base/index.ts";
 import { exportedLabelName } from "../../cluster/findings/index.ts";
 
-const scope = { resource: "open", kind: "open", namespace: "open" } as const;
+const scope = { resource: "open", object_kind: "open", namespace: "open" } as const;
 
 export const failingSince: MetricDefinition = {
   name: "stalewatch_object_failing_since_timestamp_seconds",

@@ -70,9 +70,14 @@ export class FailingSeries {
     const sidecar = location?.() ?? "";
     const alerts = Array.from(Map.groupBy(alerting, (one) => JSON.stringify(scopeOf(one))).values(), (group) => {
       const first = group[0] as JudgedObject;
-      const { resource = "", kind = "", namespace = "", ...teams } = scopeOf(first);
+      const { resource = "", object_kind: kind = "", namespace = "", ...teams } = scopeOf(first);
       // The alert's text is looked up by labels whose names don't depend on the user's settings.
-      const identity = { resource, kind, namespace, owners: Object.values(teams).filter(Boolean).join(",") };
+      const identity = {
+        resource,
+        object_kind: kind,
+        namespace,
+        owners: Object.values(teams).filter(Boolean).join(","),
+      };
       const newest = group.toSorted((a, b) => (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
       return {
         since: [{ ...identity, ...teams, severity: first.state, sidecar }, (newest[0]?.sinceMs ?? 0) / 1_000] as const,
@@ -95,7 +100,7 @@ export class FailingSeries {
           .find(Boolean);
         return [exportedLabelName(key), ownerLabelValue(value || "")] as const;
       });
-      return { resource: pluralOf(type), kind: type.kind, namespace, ...Object.fromEntries(teams) };
+      return { resource: pluralOf(type), object_kind: type.kind, namespace, ...Object.fromEntries(teams) };
     };
   }
 }

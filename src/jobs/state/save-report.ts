@@ -11,7 +11,7 @@ const saveErrors: MetricDefinition<"store"> = {
 };
 
 const droppedEntries: MetricDefinition<"store"> = {
-  name: "stalewatch_state_dropped_entries",
+  name: "stalewatch_state_dropped_items",
   type: "gauge",
   help: "Number of workloads and objects whose history didn't fit into the last saved state.",
   labels: { store: STORES },

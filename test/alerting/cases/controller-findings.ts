@@ -77,7 +77,7 @@ function kubebuilderLoop(deployment: string): Changes {
   };
 }
 
-const WIDGETS = { resource: "widgets.example.com", kind: "Widget", namespace: "shop" };
+const WIDGETS = { resource: "widgets.example.com", object_kind: "Widget", namespace: "shop" };
 
 export const controllerFindingCases: readonly RuleCase[] = [
   {

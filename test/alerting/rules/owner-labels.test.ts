@@ -48,7 +48,7 @@ function lineOf({ labels, from, until, wasInterrupted }: FiredAlert): string {
   return `${alertname.replace("Stalewatch", "")} ${team} ${name} ${minutes}`;
 }
 
-it("changes only the alerts about Jobs, and the records that they read", () => {
+it("changes only the alerts about Jobs and failing objects, and the records that they read", () => {
   const plain = new Set(ruleFile().groups.flatMap(({ rules }) => rules.map((rule) => JSON.stringify(rule))));
   const rules = ruleFile({ ownerLabels }).groups.flatMap((group) => group.rules);
   expect(rules.flatMap((rule) => (plain.has(JSON.stringify(rule)) ? [] : (rule.alert ?? [])))).toEqual([
@@ -56,6 +56,7 @@ it("changes only the alerts about Jobs, and the records that they read", () => {
     "StalewatchJobFailed",
     "StalewatchJobOwnerStuck",
     "StalewatchJobsBlocked",
+    "StalewatchObjectsFailing",
   ]);
   expect(ruleFile({ ownerLabels: [] })).toEqual(ruleFile());
 });

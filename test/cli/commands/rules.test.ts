@@ -26,7 +26,8 @@ describe("stalewatch rules", () => {
   it("prints the rules without placeholder addresses", async () => {
     const { code, out, err } = await stalewatch("rules");
     expect([code, parse(out), err]).toEqual([0, ruleFile(), ""]);
-    expect(out).not.toMatch(/_url|https?:|example/);
+    // A next step that runs in the sidecar's pod has a loopback address.
+    expect(out).not.toMatch(/_url|https?:(?!\/\/127\.0\.0\.1:)|example/);
   });
 
   it("prints only the rules that need no sidecar", async () => {

@@ -231,7 +231,7 @@ describe("the file with saved ages", () => {
     cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec, status: { active } });
     const sidecar = await start();
     await cluster.settle({ advance: MINUTE });
-    while (!(await sidecar.get("metrics", "/metrics")).body.includes('dropped_entries{store="directory"} 1'))
+    while (!(await sidecar.get("metrics", "/metrics")).body.includes('dropped_items{store="directory"} 1'))
       await cluster.settle({ advance: 10_000 });
     await sidecar.stop();
     expect((saved() as { states: unknown[] }).states).toHaveLength(1);

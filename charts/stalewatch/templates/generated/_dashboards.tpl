@@ -1877,8 +1877,18 @@ generated: {
                 "id": "organize",
                 "options": {
                   "excludeByName": {"Time":true},
-                  "indexByName": {"{{ $.clusterLabel }}":0,"state":1,"{{ $.namespaceLabel }}":2,"kind":3,"name":4,"reason":5,"Value":6,"Value #A":6,"controller":7},
-                  "renameByName": {"{{ $.clusterLabel }}":"Cluster","state":"Status","{{ $.namespaceLabel }}":"Namespace","kind":"Kind","name":"Name","reason":"Reason","Value":"For","Value #A":"For","controller":"Controller"},
+                  "indexByName": {"{{ $.clusterLabel }}":0,"state":1,"{{ $.namespaceLabel }}":2,"object_kind":3,"name":4,"reason":5,"Value":6,"Value #A":6,"controller":7},
+                  "renameByName": {
+                    "{{ $.clusterLabel }}": "Cluster",
+                    "state": "Status",
+                    "{{ $.namespaceLabel }}": "Namespace",
+                    "object_kind": "Kind",
+                    "name": "Name",
+                    "reason": "Reason",
+                    "Value": "For",
+                    "Value #A": "For",
+                    "controller": "Controller",
+                  },
                 },
               },
             ],
@@ -1887,7 +1897,7 @@ generated: {
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
-                "expr": "time() - topk(200, min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, kind, name, reason, state, controller) (stalewatch_object_failing_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state!=\"finished\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))",
+                "expr": "time() - topk(200, min by ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, object_kind, name, reason, state, controller) (stalewatch_object_failing_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state!=\"finished\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))",
                 "refId": "A",
                 "instant": true,
                 "format": "table",
