@@ -70,6 +70,10 @@ go_tagged=$(find_commit "$go_tag")
 on_npm=$(look_up E404 npm view stalewatch versions --json "${npm_flags[@]}")
 [ -n "$on_npm" ] || fail "stalewatch is not on npm, so it has no trusted publisher: create it as docs/maintaining.md describes"
 
+# GitHub refuses a tag from the workflow's token if the workflow files have changed since its commit. So the tag goes first, while
+# nothing is published yet.
+if [ -n "$go_tagged" ]; then echo "$go_tag is already published"; else git push "$repository" "$commit:refs/tags/$go_tag"; fi
+
 publish_once "$image" "${push_image[@]}"
 built_from=$(crane config "$image:$version" | node -p "JSON.parse(fs.readFileSync(0)).config.Labels?.['$revision']")
 [ "$built_from" = "$commit" ] || fail "$image:$version is from the commit $built_from, not $commit: release a new version"
@@ -83,8 +87,6 @@ if grep -qF "\"$version\"" <<<"$on_npm"; then
 else
   npm publish --access public "$files/stalewatch-$version.tgz" "${npm_flags[@]}"
 fi
-
-if [ -n "$go_tagged" ]; then echo "$go_tag is already published"; else git push "$repository" "$commit:refs/tags/$go_tag"; fi
 
 if [ -n "$rehearsal" ]; then
   echo "Rehearsed $tag. The files of its GitHub release are in $files"

@@ -31,7 +31,7 @@ case $call in
 esac
 `;
 const ADDRESSES = ["https://git.test/team/stalewatch", "registry.test/team"];
-const ALL = ["image", "chart", "package", "module", "draft", "release"];
+const ALL = ["module", "image", "chart", "package", "draft", "release"];
 
 function registries({ hasPlaceholder = true } = {}) {
   const folder = mkdtempDisposableSync(join(tmpdir(), "stalewatch-publish-"));
@@ -95,7 +95,13 @@ test("a release does not continue with another commit", () => {
   remote.publish({ broken: "helm" });
   const stderr = expect.stringContaining("release a new version");
   expect(remote.publish({ commit: "second" })).toMatchObject({ status: 1, stderr });
-  expect(remote.lines("published")).toEqual(["image"]);
+  expect(remote.lines("published")).toEqual(["module", "image"]);
+});
+
+test("nothing is published if GitHub refuses the Go module's tag", () => {
+  using remote = registries();
+  expect(remote.publish({ broken: "git push" }).status).toBe(1);
+  expect(remote.lines("published")).toEqual([]);
 });
 
 test.each(["", "other"])("nothing is published if the version's tag is at '%s'", (tagged) => {
