@@ -37,7 +37,7 @@ describeReal("the chart's common values", ["helm"], () => {
       const placed = {
         namespace: "123",
         labels: { grafana_dashboard: "ops", tier: "1", "app.kubernetes.io/name": "stalewatch" },
-        annotations: { grafana_folder: "2027" },
+        annotations: { grafana_folder: "2027", "kustomize.toolkit.fluxcd.io/substitute": "disabled" },
       };
       expect(await dashboardMetadata(`${start}${placement}}`)).toMatchObject([placed, placed, placed]);
     },

@@ -1,6 +1,8 @@
 {{- $values := .Values.dashboards | default dict }}
 {{- if or $values.enabled (and .Values.monitoring.enabled .Values.monitoring.dashboards) }}
 {{- $labels := mergeOverwrite (include "stalewatch.labels" . | fromYaml) (dict "grafana_dashboard" "1") (include "stalewatch.texts" $values.labels | fromJson) }}
+{{- /* A Flux Kustomization with postBuild would take Grafana's variables for its own. */}}
+{{- $annotations := mergeOverwrite (dict "kustomize.toolkit.fluxcd.io/substitute" "disabled") (include "stalewatch.texts" $values.annotations | fromJson) }}
 {{- $files := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
 {{- /*
 Each dashboard has its own ConfigMap, because `kubectl apply` copies an object into an annotation of at most 256 KiB.
@@ -16,10 +18,8 @@ metadata:
   namespace: {{ include "stalewatch.text" $values.namespace | default $.Release.Namespace | quote }}
   labels:
     {{- toYaml $labels | nindent 4 }}
-  {{- with include "stalewatch.texts" $values.annotations | fromJson }}
   annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- toYaml $annotations | nindent 4 }}
 data:
   {{ $file }}: |
     {{- get $files $file | toJson | nindent 4 }}

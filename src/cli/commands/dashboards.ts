@@ -37,8 +37,13 @@ function dashboardName(file: string): string {
 function configMapsOf(files: Readonly<Record<string, string>>): string {
   const documents = Object.entries(files).map(([file, text], index) => {
     const name = index === 0 ? "stalewatch-dashboards" : `stalewatch-dashboards-${dashboardName(file)}`;
-    // Grafana's Helm chart loads ConfigMaps with this label.
-    const metadata = { name, labels: { grafana_dashboard: "1" } };
+    const metadata = {
+      name,
+      // Grafana's Helm chart loads ConfigMaps with this label.
+      labels: { grafana_dashboard: "1" },
+      // A Flux Kustomization with postBuild would take Grafana's variables for its own.
+      annotations: { "kustomize.toolkit.fluxcd.io/substitute": "disabled" },
+    };
     return stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { [file]: text } }, { lineWidth: 0 });
   });
   return documents.join("---\n");
