@@ -35,3 +35,4 @@ export { isCustomType, splitType, type TypeCoverage, typeCoverage } from "./type
 export { LOOP_WINDOW_MS } from "./followed/write-loops.ts";
 export { CommandInputs } from "./causes/command-inputs.ts";
 export { type ProgramMetrics, readProgramMetrics } from "./causes/program-metrics.ts";
+export { isPodOf } from "./process/elections.ts";

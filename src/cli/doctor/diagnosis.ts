@@ -17,6 +17,7 @@ export interface DoctorResult {
     | "scrape"
     | "rules"
     | "labels"
+    | "operators"
     | "alerting"
     | "route"
     | "receiver"
@@ -31,7 +32,7 @@ export interface DoctorResult {
   readonly message: string;
   /** How to fix the problem. Present if the check failed. */
   readonly remedy?: string;
-  /** Suggested Helm values, as YAML. */
+  /** YAML to paste: Helm values, or a PodMonitor. */
   readonly values?: string;
 }
 

@@ -32,6 +32,11 @@ function findByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Worklo
   return undefined;
 }
 
+interface NamedWorkload {
+  readonly kind: string;
+  readonly object: { readonly metadata: { readonly name: string } };
+}
+
 /** What follows the name of the workload in that of its pod. A program may append its own text. */
 const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
   Deployment: /^[\da-f]{1,10}-[a-z\d]{5}(?![a-z\d])/,
@@ -41,7 +46,7 @@ const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
 /** The ending of a pod name that Kubernetes has truncated, which may have removed the end of the hash and the last dash. */
 const CUT_ENDING = /^[a-z\d]{5}(?![a-z\d])/;
 
-export function isPodOf({ kind, object }: AppsWorkload, holder: string): boolean {
+export function isPodOf({ kind, object }: NamedWorkload, holder: string): boolean {
   const start = `${object.metadata.name}-`;
   if (!holder.startsWith(start.slice(0, MAX_NAME_START))) return false;
   if (POD_ENDINGS[kind]?.test(holder.slice(start.length))) return true;

@@ -159,7 +159,11 @@ describe("stalewatch rules", () => {
 const configMap = (name: string, file: string) => ({
   apiVersion: "v1",
   kind: "ConfigMap",
-  metadata: { name, labels: { grafana_dashboard: "1" }, annotations: { "kustomize.toolkit.fluxcd.io/substitute": "disabled" } },
+  metadata: {
+    name,
+    labels: { grafana_dashboard: "1" },
+    annotations: { "kustomize.toolkit.fluxcd.io/substitute": "disabled" },
+  },
   data: { [file]: dashboardFiles()[file] },
 });
 

@@ -1,8 +1,9 @@
 import type { KubeClient, ServedTypes } from "../../../library/kube/index.ts";
-import { examineSelectors, type SelectedObject } from "../../../sidecar/index.ts";
+import { examineSelectors, type SelectedObject, type TitledReader } from "../../../sidecar/index.ts";
 import { type DoctorResult, isFailedCheck, skipped } from "../diagnosis.ts";
 import { examineAlertmanagers } from "./alertmanagers.ts";
 import { examineNamespaceLabel } from "./namespace-label.ts";
+import { examineOperators } from "./operators.ts";
 import { PodApis, type PodApisOptions } from "./pod-apis.ts";
 import { examineAlerting, examineRelabeling, examineScrape } from "./prometheus.ts";
 import { sentLabels } from "./sent-labels.ts";
@@ -30,8 +31,10 @@ export async function* examineMonitoring(
   for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
     yield { check: "labels", ok: result.remedy === undefined, ...result };
   }
-  const rules = objects.rules.find(({ reader }) => reader?.title.startsWith("Prometheus "));
-  if (!rules?.reader) return;
+  for (const { reader } of objects.scrape.filter(hasPrometheus).slice(0, 1))
+    yield* await examineOperators(reader, { client, apis, namespaces, signal });
+  const rules = objects.rules.find(hasPrometheus);
+  if (!rules) return;
   const { reader } = rules;
   const scrapers = objects.scrape.flatMap((monitor) => monitor.reader?.title ?? []);
   if (scrapers.length > 0 && !scrapers.includes(reader.title))
@@ -42,4 +45,9 @@ export async function* examineMonitoring(
   yield* examineRelabeling(reader);
   const labels = await sentLabels(rules, reader, apis);
   yield* examineAlertmanagers({ reader, hosts }, labels, { client, served, apis, signal });
+}
+
+/** An agent or a Thanos Ruler has no samples to query. */
+function hasPrometheus(object: SelectedObject): object is SelectedObject & { readonly reader: TitledReader } {
+  return object.reader?.title.startsWith("Prometheus ") === true;
 }

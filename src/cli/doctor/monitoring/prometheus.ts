@@ -47,7 +47,7 @@ export async function examineScrape(
 }
 
 /** Returns why some shards have not responded. Each has only its own targets, so a target is missing only if all have. */
-function whyIncomplete(replies: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
+export function whyIncomplete(replies: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
   const failure = replies.find((reply) => typeof reply === "string");
   if (failure !== undefined) return failure;
   const shards = spec?.shards ?? 1;

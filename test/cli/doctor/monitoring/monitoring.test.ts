@@ -1,6 +1,6 @@
 // Each case changes one thing in an installation whose alerts arrive.
 import { Readable } from "node:stream";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { describe, expect, it } from "vitest";
 import { systemClock, type Transport } from "../../../../src/library/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../../src/library/kube/index.ts";
@@ -48,6 +48,10 @@ interface Installation {
   readonly pending?: "prometheus" | "alertmanager";
   readonly targets: readonly object[];
   readonly activeAlertmanagers: readonly object[];
+  /** The only container of the Deployment shop/widgets, whose pod holds a Lease. */
+  readonly operator?: object;
+  /** The result of a query for `up`. */
+  readonly up?: readonly object[];
   /** What Alertmanager has loaded. */
   readonly config: object | string;
 }
@@ -116,17 +120,41 @@ function install(cluster: EmbeddedCluster, installation: Installation): void {
     const status = { phase: name === pending ? "Pending" : "Running", podIPs };
     cluster.objects.create(resources.pods, { metadata: { ...main, name, labels }, status });
   }
+  if (installation.operator) addOperator(cluster, installation.operator);
   if (forbidden) cluster.forbid({ resource: forbidden });
+}
+
+const OPERATOR_POD = "widgets-7d4b9c8f6d-x2k9p";
+
+function addOperator(cluster: EmbeddedCluster, container: object): void {
+  const deployments = { group: "apps", version: "v1", kind: "Deployment", resource: "deployments" };
+  cluster.register(deployments);
+  cluster.register({ ...deployments, kind: "StatefulSet", resource: "statefulsets" });
+  for (const name of ["widgets", "web"]) {
+    const template = { spec: { containers: [{ name: "manager", ...container }] } };
+    const spec = { selector: { matchLabels: { app: name } }, template };
+    cluster.objects.create(deployments, { metadata: { namespace: "shop", name }, spec });
+  }
+  cluster.objects.create(resources.leases, {
+    metadata: { namespace: "shop", name: "1a2b3c4d.example.com" },
+    spec: {
+      holderIdentity: `${OPERATOR_POD}_0f8fad5b-d9cb-469f-a165-70867728950e`,
+      leaseDurationSeconds: 15,
+      acquireTime: "2026-01-01T00:00:00.000000Z",
+      renewTime: "2026-01-01T01:00:00.000000Z",
+    },
+  });
 }
 
 /** Responses for the pods of Prometheus and Alertmanager. */
 function withPodApis(
   others: Transport,
-  { targets, shardTargets, activeAlertmanagers, config }: Installation,
+  { targets, shardTargets, activeAlertmanagers, config, up = [] }: Installation,
 ): Transport {
   const original = typeof config === "string" ? config : stringify(config);
   const responses: Record<string, object> = {
     "prometheus:9090/proxy/api/v1/targets": { data: { activeTargets: targets } },
+    "prometheus:9090/proxy/api/v1/query": { data: { result: up } },
     "shard:9090/proxy/api/v1/targets": { data: { activeTargets: shardTargets } },
     "prometheus:9090/proxy/api/v1/status/config": { data: { yaml: "global: {external_labels: {shard: 0}}" } },
     "prometheus:9090/proxy/api/v1/alertmanagers": { data: { activeAlertmanagers } },
@@ -217,6 +245,51 @@ describe("the way of an alert", () => {
     ],
   ])("with %j ends with: %s", async (change, summary) => {
     expect(summarize(await diagnoses(change))).toBe(summary);
+  });
+});
+
+const results = async (change) => (await diagnoses(change)).filter(({ check }) => check === "operators");
+const target = (value, namespace = "shop") => ({ metric: { namespace, pod: OPERATOR_POD }, value: [0, value] });
+const endpointFor = async (operator) => parse((await results({ operator }))[0].values).spec.podMetricsEndpoints[0];
+
+describe("an operator", () => {
+  it("that Prometheus scrapes needs nothing", async () => {
+    const message = `${PROMETHEUS} scrapes the 1 workload with a leader election`;
+    expect(await results({ operator: {}, up: [target("1")] })).toEqual([{ check: "operators", ok: true, message }]);
+  });
+
+  it.each([
+    [[target("0")], "cannot scrape Deployment shop/widgets"],
+    [[target("1", "other")], "no target for the pods of Deployment shop/widgets, which show no metrics port"],
+  ])("with the targets %j gets a note", async (up, text) => {
+    const operator = { args: ["--metrics-bind-address=127.0.0.1:8080"] };
+    const message = expect.stringContaining(text);
+    expect(await results({ operator, up })).toEqual([{ check: "operators", ok: true, note: true, message }]);
+  });
+
+  it("with a named port gets a PodMonitor that Prometheus selects", async () => {
+    const operator = { ports: [{ name: "http-prom", containerPort: 8080 }], env: [{ name: "A", value: SECRET_URL }] };
+    const prometheus = { podMonitorSelector: { matchLabels: { release: "stack" } } };
+    expect(parse((await results({ operator, prometheus }))[0].values)).toEqual({
+      apiVersion: "monitoring.coreos.com/v1",
+      kind: "PodMonitor",
+      metadata: { namespace: "shop", name: "widgets", labels: { release: "stack" } },
+      spec: { selector: { matchLabels: { app: "widgets" } }, podMetricsEndpoints: [{ port: "http-prom" }] },
+    });
+  });
+
+  it.each([
+    [["--leader-elect", "--metrics-bind-address=:8443"], "$1:8443", "metrics-token"],
+    [["--metrics-bind-address=:8443", "--metrics-secure=false"], "$1:8443", undefined],
+    [["--metrics-bind-address", ":8080", "--metrics-secure"], "$1:8080", "metrics-token"],
+    [["--metrics-addr=0.0.0.0:8080"], "$1:8080", undefined],
+  ])("with %j and no declared port is scraped at %s", async (args, address, secret) => {
+    const { relabelings, authorization } = await endpointFor({ args });
+    expect([relabelings.at(-1).replacement, authorization?.credentials.name]).toEqual([address, secret]);
+  });
+
+  it.each([[{ forbidden: "deployments" }], [{ pending: "prometheus" }]])("is not checked with %j", async (change) => {
+    expect(await results({ operator: {}, ...change })).toMatchObject([{ ok: true, skipped: true }]);
   });
 });
 
