@@ -46,7 +46,8 @@ ports:
 
 monitoring:
   # Creates the ServiceMonitor, the alert rules and the dashboards. Requires the CRDs of Prometheus Operator.
-  enabled: false
+  # With auto, a first `helm install` in mode cluster does so if it finds them, and upgrades keep that choice. `helm template` and Argo CD need true.
+  enabled: auto
   # Labels that the serviceMonitorSelector and the ruleSelector of your Prometheus require. If you set any, the chart adds none that it has looked up.
   labels: {}
   # The scrape interval, such as 30s. The rules need 15s to 2m. If empty, your Prometheus's own interval applies.

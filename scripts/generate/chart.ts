@@ -146,6 +146,7 @@ function propertiesOf(defaults: object): object {
 function schemaOf(value: unknown): object {
   if (Array.isArray(value)) return { type: "array", items: { type: "object" } };
   if (value instanceof Object && Object.keys(value).length > 0) return closed(propertiesOf(value));
+  if (value === "auto") return { enum: [true, false, value] };
   if (typeof value === "string") return TEXT;
   return { type: typeof value === "number" ? "integer" : typeof value };
 }

@@ -60,6 +60,24 @@ describeReal("the chart", [...clusterTools, "helm", "kubectl"], () => {
     expect(groups).not.toContain("cert-manager.io");
   });
 
+  test.each([
+    { first: "image.tag=old", later: "image.tag=new", isMonitored: true },
+    { first: "image.tag=old", later: "monitoring.enabled=false", isMonitored: false },
+    { first: "monitoring.enabled=false", later: "image.tag=new", isMonitored: false },
+    { first: "monitoring.enabled=true", later: "image.tag=new", isMonitored: true },
+    { first: "mode=namespace", later: "mode=namespace", isMonitored: false },
+  ])("uses Prometheus Operator after $first and $later: $isMonitored", async ({ first, later, isMonitored }) => {
+    await shop.install(CHART, `--set=${first}`);
+    await shop.helm("upgrade", "stalewatch", CHART, `--set=${later}`);
+    const { items } = await cluster.raw.get(`${MONITORING}/namespaces/shop/prometheusrules`);
+    expect(items).toHaveLength(isMonitored ? 1 : 0);
+  });
+
+  test("leaves the choice to the values in Argo CD, which knows the kinds but can't remember it", async () => {
+    const kinds = "--api-versions=monitoring.coreos.com/v1/ServiceMonitor,monitoring.coreos.com/v1/PrometheusRule";
+    expect(await helm("template", "stalewatch", CHART, kinds)).not.toContain("kind: ServiceMonitor");
+  });
+
   test("names the setting for a Prometheus that overwrites the namespace, as doctor does", async () => {
     await addPrometheus(cluster, "main", { ...stackSpec("stack"), overrideHonorLabels: true });
     const setting = "monitoring.config.namespace-label=exported_namespace";

@@ -2,7 +2,7 @@
 {{- define "stalewatch.needsInhibitions" -}}
 {{- $values := .Values.monitoring }}
 {{- $isPossible := and (ne .Values.mode "namespace") (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1alpha1/AlertmanagerConfig") }}
-{{- if and $values.enabled $values.rules (dig "inhibitions" true $values) (not $values.receiver) $isPossible }}true{{ end }}
+{{- if and (include "stalewatch.isMonitored" .) $values.rules (dig "inhibitions" true $values) (not $values.receiver) $isPossible }}true{{ end }}
 {{- end }}
 
 {{/* How Alertmanager gets the route, as JSON: the `namespace` and the `labels` of the AlertmanagerConfig, and what was `found` and is `left` to do. */}}

@@ -7,7 +7,7 @@ metadata:
     {{- mergeOverwrite $labels (include "stalewatch.texts" .Values.podLabels | fromJson) (include "stalewatch.podSelector" . | fromYaml) | toYaml | nindent 4 }}
   annotations:
     {{- /* The sidecar reads its files once, and rarely tries a forbidden type again, so a change must restart it. */}}
-    {{- $permissions := list .Values.rbac .Values.monitoring.enabled (include "stalewatch.operatorTypes" .) (include "stalewatch.installedTypes" .) }}
+    {{- $permissions := list .Values.rbac (include "stalewatch.isMonitored" . | eq "true") (include "stalewatch.operatorTypes" .) (include "stalewatch.installedTypes" .) }}
     checksum/stalewatch: {{ list (include "stalewatch.config" .) (include "stalewatch.files" . | fromJson) $permissions | toJson | sha256sum }}
     {{- with include "stalewatch.texts" .Values.podAnnotations | fromJson }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:

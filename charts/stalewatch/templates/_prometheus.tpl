@@ -1,3 +1,24 @@
+{{- define "stalewatch.monitoringTypes" -}}
+servicemonitors, podmonitors, prometheusrules, alertmanagerconfigs
+{{- end }}
+
+{{/*
+"true" if the release uses Prometheus Operator, or else empty. With auto, the first installation decides, and an upgrade reads the
+choice from its ClusterRole. Argo CD passes the cluster's kinds too, but can't read any role, not even view, which every cluster has.
+*/}}
+{{- define "stalewatch.isMonitored" -}}
+{{- $choice := toString .Values.monitoring.enabled }}
+{{- $kinds := .Capabilities.APIVersions }}
+{{- $hasOperator := and ($kinds.Has "monitoring.coreos.com/v1/ServiceMonitor") ($kinds.Has "monitoring.coreos.com/v1/PrometheusRule") }}
+{{- if eq $choice "true" }}true
+{{- else if and (eq $choice "auto") (eq .Values.mode "cluster") $hasOperator }}
+  {{- $role := lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (ternary "view" (include "stalewatch.name" .) .Release.IsInstall) }}
+  {{- $isChosen := and $role .Release.IsInstall }}
+  {{- range $role.rules }}{{ $isChosen = or $isChosen (eq (join ", " .resources) (include "stalewatch.monitoringTypes" $)) }}{{ end }}
+  {{- if $isChosen }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "stalewatch.monitorKind" -}}
 {{ if .Values.monitoring.podMonitor }}PodMonitor{{ else }}ServiceMonitor{{ end }}
 {{- end }}

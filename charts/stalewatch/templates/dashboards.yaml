@@ -1,5 +1,5 @@
 {{- $values := .Values.dashboards | default dict }}
-{{- if or $values.enabled (and .Values.monitoring.enabled .Values.monitoring.dashboards) }}
+{{- if or $values.enabled (and (include "stalewatch.isMonitored" .) .Values.monitoring.dashboards) }}
 {{- $labels := mergeOverwrite (include "stalewatch.labels" . | fromYaml) (dict "grafana_dashboard" "1") (include "stalewatch.texts" $values.labels | fromJson) }}
 {{- /* A Flux Kustomization with postBuild would take Grafana's variables for its own. */}}
 {{- $annotations := mergeOverwrite (dict "kustomize.toolkit.fluxcd.io/substitute" "disabled") (include "stalewatch.texts" $values.annotations | fromJson) }}

@@ -1,4 +1,4 @@
-{{- if .Values.monitoring.enabled }}
+{{- if include "stalewatch.isMonitored" . }}
 {{- /* Only a lookup shows that Helm itself is about to create the object. Argo CD may install the CRDs in the same sync. */}}
 {{- if and (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) (lookup "v1" "ConfigMap" .Release.Namespace "") }}
 {{- fail "monitoring.enabled needs Prometheus Operator, and this cluster does not have its CRDs: install it first, such as with kube-prometheus-stack, or leave out the values of monitoring and read \"Without Prometheus Operator\" in docs/install.md" }}

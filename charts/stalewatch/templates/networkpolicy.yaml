@@ -19,7 +19,7 @@ spec:
             matchLabels:
               kubernetes.io/metadata.name: {{ include "stalewatch.text" .Values.prometheus.namespace | quote }}
       {{- else if not (include "stalewatch.secure" .) }}
-      {{- if .Values.monitoring.enabled }}
+      {{- if include "stalewatch.isMonitored" . }}
       {{- fail "metrics need no token with these values, so the NetworkPolicy allows only one namespace: set prometheus.namespace" }}
       {{- end }}
       from:

@@ -1,7 +1,7 @@
-{{- if and .Values.monitoring.testAlert (not (and .Values.monitoring.enabled .Values.monitoring.rules)) }}
+{{- if and .Values.monitoring.testAlert (not (and (include "stalewatch.isMonitored" .) .Values.monitoring.rules)) }}
 {{- fail "monitoring.testAlert is one of the rules: set monitoring.enabled and monitoring.rules, or set it to 0" }}
 {{- end }}
-{{- if and .Values.monitoring.enabled .Values.monitoring.rules }}
+{{- if and (include "stalewatch.isMonitored" .) .Values.monitoring.rules }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

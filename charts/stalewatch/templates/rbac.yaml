@@ -71,10 +71,10 @@ rules:
   - apiGroups: [apiregistration.k8s.io]
     resources: [apiservices]
     verbs: [list]
-  {{- if .Values.monitoring.enabled }}
+  {{- if include "stalewatch.isMonitored" . }}
   # Show the way from a scrape to a notification, and whether Prometheus Operator answers.
   - apiGroups: [monitoring.coreos.com]
-    resources: [servicemonitors, podmonitors, prometheusrules, alertmanagerconfigs]
+    resources: [{{ include "stalewatch.monitoringTypes" . }}]
     verbs: [list]
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses, prometheusagents, thanosrulers, alertmanagers]
@@ -162,7 +162,7 @@ rules:
 {{- $namespace := include "stalewatch.text" $.Values.prometheus.namespace | required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" }}
 {{- $subjects = list (dict "kind" "ServiceAccount" "name" . "namespace" $namespace) }}
 {{- else }}
-{{- if .Values.monitoring.enabled }}
+{{- if include "stalewatch.isMonitored" . }}
 {{- /* The user may have created a binding with the name of the role, which Helm would refuse to take over. */}}
 {{- $binding = merge (dict "name" (printf "%s-prometheus" $reader.name)) $metadata }}
 {{- $subjects = (include "stalewatch.monitoring" . | fromJson).readers }}
