@@ -252,7 +252,8 @@ const BREAKAGES = {
   },
 };
 
-const BROKEN = SEEDS.map((seed) => [Object.keys(BREAKAGES)[seed % 4], seed]);
+/** In 171, the queue is so long that the loop looks like overdue requeues. */
+const BROKEN = [...new Set([...SEEDS, 171])].map((seed) => [Object.keys(BREAKAGES)[seed % 4], seed]);
 
 test.each(BROKEN)("a controller that %s (%i) gets nothing to paste", async (breakage, seed) => {
   const random = seededRandom(2_000 + seed);

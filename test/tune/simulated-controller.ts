@@ -225,7 +225,7 @@ export class SimulatedController {
     const drains = busy < 0.95 && half.some((scrape) => scrape.workqueue_depth === 0);
     const changeWait = process.changeWaits.reduce((sum, wait) => sum + wait, 0) / process.changeWaits.length;
     const calls = (half.at(-1).cloud_calls_total - half[0].cloud_calls_total) / (minutes * SCRAPE_SECONDS);
-    const worstWait = Math.max(0, ...process.changeWaits.slice(process.changeWaitsOfStart));
+    const worstWait = process.changeWaits.slice(process.changeWaitsOfStart).reduce((a, b) => Math.max(a, b), 0);
     return { busy, drains, useless: process.useless / (minutes * 60), changeWait, worstWait, calls };
   }
 

@@ -125,7 +125,7 @@ function describeHog(rest: readonly RankedController[], nameOf: (one: RankedCont
     .toSorted(
       (a, b) => rateOf(b) - rateOf(a) || (b.load?.reconcilesPerSecond ?? 0) - (a.load?.reconcilesPerSecond ?? 0),
     );
-  return hog ? wrapped(`Of those that need no change, ${nameOf(hog)} makes the most calls: ${callsOf(hog)}.`) : "";
+  return hog ? wrapped(`Among the other controllers, ${nameOf(hog)} makes the most calls: ${callsOf(hog)}.`) : "";
 }
 
 function rateOf({ calls }: RankedController): number {

@@ -89,6 +89,8 @@ const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 export function findHiddenCause(situation: Situation, plan: Plan): "loop" | "noise" | undefined {
   const { measurement, largest } = situation;
   const { pressure } = measurement;
+  // These reconciles stand in for overdue requeues, but only an empty queue would show whether they stop.
+  if (isOf(largest, "own writes")) return addsCapacity(plan) ? "loop" : undefined;
   // An entry only has a `name` if a library has attributed the work, and then its cause isn't hidden.
   if (!pressure || !isSteady(situation, plan) || !largest?.causes.includes("changes") || largest.name !== null)
     return undefined;
@@ -108,6 +110,8 @@ export function mayFeedLoop(situation: Situation, plan: Plan): boolean {
 function describeHiddenCause(situation: Situation, plan: Plan): string | false {
   const cause = findHiddenCause(situation, plan);
   if (!cause) return false;
+  if (isOf(situation.largest, "own writes"))
+    return `Its own writes trigger most reconciles, which may be a hot loop. If every reconcile writes ${situation.largest?.name}, skip unchanged writes instead, because more capacity would only write more.`;
   const lacking =
     situation.measurement.loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
   const start = `Without ${lacking}, real changes look just like`;
