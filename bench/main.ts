@@ -9,6 +9,7 @@ import { LAST_RELEASE } from "../test/side-by-side/corrected-results.ts";
 import { buildRelease } from "../test/side-by-side/history.ts";
 import { type Benchmark, type Comparison, type OtherVersion, RELEASE } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
+import { commands } from "./commands.ts";
 import { goInformer } from "./go-informer.ts";
 import { folderUntilExit } from "./load/built-sidecar.ts";
 import { nodeInformer } from "./node-informer.ts";
@@ -19,6 +20,7 @@ import { sidecarLoad, sidecarLoadFifth } from "./sidecar-load.ts";
 import { smallCluster } from "./small-cluster.ts";
 
 const benchmarks: readonly Benchmark[] = [
+  commands,
   reconcileTelemetry,
   ownWrites,
   goInformer,

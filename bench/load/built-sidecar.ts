@@ -115,7 +115,7 @@ export class BuiltSidecar implements AsyncDisposable {
 const commands: Map<string, string> = new Map();
 
 /** Builds each package once per process. */
-function builtCommand(checkout: string): string {
+export function builtCommand(checkout: string = root): string {
   return getOrCreate(commands, checkout, () => buildCommand(folderUntilExit(), checkout));
 }
 

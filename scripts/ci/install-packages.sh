@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that .ci/run needs. With --all, it adds those that only the long suites need. Needs root.
+# Installs the Debian packages that .ci/run needs. With --all, it adds those that only the long suites and benchmarks need. Needs root.
 set -euo pipefail
 
 packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core fonts-liberation zsh fish curl)
 packages+=(containerd runc containernetworking-plugins busybox-static iptables iproute2 conntrack python3-minimal) # for the real node
 case "$*" in
   "") ;;
-  --all) packages+=(victoria-metrics nginx-light python3-venv) ;;
+  --all) packages+=(victoria-metrics nginx-light python3-venv jq time) ;;
   *)
     echo "unknown arguments $*: use --all or none" >&2
     exit 2

@@ -54,6 +54,8 @@ export type Tool =
   | "widget-operator"
   | "promtool"
   | "git"
+  | "jq"
+  | "time"
   | "unshare"
   | "openssl";
 
