@@ -20,7 +20,7 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
     kind: "a notification for a quiet scenario",
     reason:
       "StalewatchControllerGone is new. Without the sidecar, it can't tell an uninstall from a pod that can't start.",
-    setups: ["the defaults"],
+    setups: ["the defaults", "other thresholds, waits and severities"],
     scenarios: [
       "StalewatchControllerDown differs if it was uninstalled after 9 minutes of crashes",
       "StalewatchControllerDown differs if it was uninstalled or scaled to zero",
@@ -36,7 +36,7 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "a notification for a quiet scenario",
     reason: "StalewatchControllerRestarting is new.",
-    setups: ["the defaults"],
+    setups: ["the defaults", "other thresholds, waits and severities"],
     scenarios: [
       "StalewatchControllerRestarting fires and resolves",
       "StalewatchControllerRestarting fires if it loses its lease every 82 minutes",
@@ -48,7 +48,7 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "a notification for a quiet scenario",
     reason: "StalewatchObjectsFailing is new.",
-    setups: ["the defaults"],
+    setups: ["the defaults", "other thresholds, waits and severities"],
     scenarios: [
       "StalewatchObjectsFailing differs if they were failing before the installation",
       "StalewatchObjectsFailing fires and resolves",
@@ -63,5 +63,12 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
     reason: "The sidecar now says which program a target is, so the program's page hides the sidecar's warning.",
     setups: ["the defaults"],
     scenarios: ["StalewatchCacheLagging differs if the program reports a stalled watch"],
+  },
+  {
+    kind: "a notification for a quiet scenario",
+    reason:
+      "StalewatchControllerGone is new. Without the sidecar, it can't tell an uninstall from a pod that can't start.",
+    setups: ["other thresholds, waits and severities"],
+    scenarios: ["StalewatchControllerGone differs if the sidecar knows that it wants a pod"],
   },
 ];
