@@ -7,6 +7,7 @@ import { messageOf, oneLine, StalewatchError } from "../library/base/index.ts";
 import type { CallCounter, MeasuredCalls, Pressure, Program } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { around, type SeriesReader } from "./reader.ts";
+import { START_TIME } from "./series.ts";
 import {
   HOUR,
   intervalOf,
@@ -108,6 +109,18 @@ async function readExpression(
 }
 
 /**
+ * Whether the process was already working an hour ago. Its life can't show that after a missed scrape, or with a short
+ * --history.
+ */
+export async function hasWorkedForAnHour(reader: SeriesReader, instance: string | undefined): Promise<boolean> {
+  const hourAgo = (reader.now ?? 0) - HOUR;
+  if (((await reader.gauge(reader.processMetric(START_TIME), instance)) ?? Infinity) > hourAgo) return false;
+  // It may have been a standby then.
+  const adds = await reader.instant(reader.queueMetric("workqueue_adds_total"), hourAgo);
+  return adds.some(({ labels, samples }) => labels["instance"] === instance && (samples[0]?.[1] ?? 0) > 0);
+}
+
+/**
  * Measures the calls over the process's last hour, or only during its overload if it has one. The first list doesn't
  * count, so this returns undefined until three minutes after it.
  */
@@ -115,6 +128,7 @@ export function measureCalls(
   life: readonly QueueScrape[],
   pressure: Pressure | undefined,
   cloud: CloudCalls | undefined,
+  isEstablished: boolean,
 ): MeasuredCalls | undefined {
   const hour = lastHour(stepsOf(life));
   const stepSeconds = intervalOf(hour);
@@ -132,7 +146,7 @@ export function measureCalls(
     };
   };
   const { reconciles: all = 0, requestedRequeues: requested = 0 } = life.at(-1) ?? {};
-  const isYoung = life.length * stepSeconds < HOUR;
+  const isYoung = !isEstablished && life.length * stepSeconds < HOUR;
   return {
     stepSeconds,
     awaitsRequeues: isYoung && requested >= all / 2 && total(hour, "requestedRequeues") < requested / 4,

@@ -6,7 +6,7 @@
 import { exactDuration, roundedDuration } from "../library/base/index.ts";
 import { type CountedWork, type Inputs, type Measurement, type Pressure, valuesOf } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
-import { measureCalls, readCloudCalls } from "./calls.ts";
+import { hasWorkedForAnHour, measureCalls, readCloudCalls } from "./calls.ts";
 import { readFaults } from "./faults.ts";
 import { measureHistory } from "./history.ts";
 import { findAmbiguity, notesOnReplicas } from "./identity.ts";
@@ -97,7 +97,7 @@ export async function measureController(
     inputs: { ...Object.fromEntries(inputs), ...known },
     cacheWaits: await withStaleCaches(measured.cacheWaits, reader),
     ...(await completePressure(reader, measured, isLibrary, parts.length > 0)),
-    calls: measureCalls(life, measured.pressure, cloud),
+    calls: measureCalls(life, measured.pressure, cloud, await hasWorkedForAnHour(reader, instance)),
     program: cloud?.program,
     load: measured.load && {
       ...measured.load,

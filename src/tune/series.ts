@@ -20,6 +20,7 @@ const TRIGGERS = "stalewatch_reconcile_triggers_total";
 const ESTIMATED_OBJECTS = "stalewatch_sync_period_estimated_objects";
 const ESTIMATED_RECONCILES = "stalewatch_sync_period_estimated_reconciles";
 const ESTIMATED_SECONDS = "stalewatch_sync_period_estimated_reconcile_seconds";
+export const START_TIME = "process_start_time_seconds";
 export const LONGEST_RUNNING = "workqueue_longest_running_processor_seconds";
 
 type HistoryQuery = (selection: MetricSelection) => Promise<readonly PromSeries[]>;
