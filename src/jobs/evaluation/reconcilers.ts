@@ -296,8 +296,9 @@ export class EvaluationControllers {
           const { metadata } = kept.job;
           if ((namespace ?? metadata.namespace) !== metadata.namespace || runs.keptJob(keyOf(metadata))) continue;
           runs.restore(kept, this.#env.clock.now());
-          controller.enqueue(metadata);
         }
+        // The adopted runs may also include the success that ends a failure we already had.
+        for (const { job } of runs.kept()) controller.enqueue(job.metadata);
       },
     });
   }

@@ -13,7 +13,7 @@ import {
   resources,
   whyFailed,
 } from "../../library/kube/index.ts";
-import { isDeleting } from "../../cluster/objects/index.ts";
+import { isDeleting, type SavedRuns } from "../../cluster/objects/index.ts";
 import { MAX_STATE_BYTES, parseState, type SavedState } from "./format.ts";
 import { packState } from "./pack-state.ts";
 import { type PublicTexts, publicState } from "./public-state.ts";
@@ -153,8 +153,13 @@ function idsOf({ failures, workloads, runs }: SavedState): ReadonlySet<string> {
   return new Set([
     ...failures.flatMap(({ job }) => (isDeleting(job) ? job.metadata.uid : [])),
     ...workloads.map(({ key }) => `workload ${key}`),
-    ...runs.map(({ key }) => `runs ${key}`),
+    ...runs.map(idOfRuns),
   ]);
+}
+
+/** Changes with each run. The pod that this one replaces may have seen a success whose Job was gone before we started. */
+function idOfRuns({ key, recent }: SavedRuns): string {
+  return `runs ${key} ${recent.at(-1)?.endMs}`;
 }
 
 /** Returns what another writer has added. It knows no more than we do about objects that still exist. */
@@ -164,7 +169,7 @@ function addedTo(ids: ReadonlySet<string>, { installedMs, failures, workloads, r
     states: [],
     failures: failures.filter(({ job }) => isDeleting(job) && !ids.has(job.metadata.uid)),
     workloads: workloads.filter(({ key }) => !ids.has(`workload ${key}`)),
-    runs: runs.filter(({ key }) => !ids.has(`runs ${key}`)),
+    runs: runs.filter((record) => !ids.has(idOfRuns(record))),
   };
 }
 

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
+import { RecordOfRuns } from "../../../src/cluster/objects/index.ts";
 import type { SavedState } from "../../../src/jobs/state/format.ts";
 import { packState } from "../../../src/jobs/state/pack-state.ts";
 import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
@@ -149,6 +150,21 @@ describe("the ConfigMap", () => {
     expect((await seriesOf(next, "finding_alert_since")).join()).toMatch(/"seed".*"migrate"|"migrate".*"seed"/);
   });
 
+  it.each([
+    ["ends the alert about a hook whose success only the old pod has seen", hook, 0],
+    ["keeps the alert about a hook if the old pod has seen another one succeed", { ...hook, name: "seed" }, 1],
+  ])("%s", async (_, succeeded, alerts) => {
+    const old = await start();
+    await run(hook, "Failed");
+    await seriesOf(old);
+    await wait(2);
+    await run(succeeded, "Complete");
+    const next = await start();
+    await stop(old);
+    await wait(1);
+    expect(await seriesOf(next, "finding_alert_since")).toHaveLength(alerts);
+  });
+
   it("keeps the entries of two writers that save at the same moment", async () => {
     const first = await start();
     await run(hook, "Failed");
@@ -199,6 +215,27 @@ describe("the ConfigMap", () => {
     expect(await seriesOf(pod, 'state_save_errors_total{store="configmap"')).toEqual([
       expect.stringMatching(/"configmap"} [1-9]$/),
     ]);
+  });
+});
+
+function replacedAt(createdMs: number, endMs: number): RecordOfRuns {
+  const record = new RecordOfRuns("default/CronJob/sync");
+  const metadata = { name: "sync-1", creationTimestamp: rfc3339(createdMs) };
+  record.addReplaced(cluster.objects.create(resources.jobs, { metadata }), endMs);
+  cluster.objects.delete(resources.jobs, "sync-1");
+  return record;
+}
+
+describe("a record of runs from another writer", () => {
+  it.each([
+    ["counts a replaced run once, although each writer has its own time for it", 0, 1],
+    ["adds another replaced run", 5, 2],
+  ])("%s", async (_, minutes, count) => {
+    const now = cluster.clock.now();
+    const own = replacedAt(now, now + 10 * MINUTE);
+    await wait(minutes);
+    own.restore(replacedAt(cluster.clock.now(), now + 10 * MINUTE + 7).toSaved(6));
+    expect(own.recent).toHaveLength(count);
   });
 });
 

@@ -81,9 +81,12 @@ export class RecordOfRuns implements SavedRuns {
     this.key = key;
   }
 
-  /** Takes over what another process has saved, and adds the runs seen so far. Only the first call counts. */
+  /** Takes over what another process has saved, and adds the runs seen so far. A later call only adds the runs that we've missed. */
   restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputs = [] }: SavedRuns): void {
-    if (this.#isRestored) return;
+    if (this.#isRestored) {
+      for (const run of recent) if (run.endMs > this.earlier.untilMs && !this.#has(run)) this.#addRun(run, false);
+      return;
+    }
     this.#isRestored = true;
     const own = [...this.failures, ...this.recent].sort(byEnd);
     this.earlier = earlier;
@@ -273,7 +276,9 @@ function mayHideFixedName(job: DeepReadonly<Job>): boolean {
 
 function isSameRun(a: FinishedRun, b: FinishedRun): boolean {
   const hasSameName = a.job === b.job || a.job === "" || b.job === "";
-  return a.createdMs === b.createdMs && a.endMs === b.endMs && hasSameName && a.hasFailed === b.hasFailed;
+  // Each process dates a replacement by when it saw the deletion.
+  const hasSameEnd = a.endMs === b.endMs || (a.wasReplaced === true && b.wasReplaced === true);
+  return a.createdMs === b.createdMs && hasSameEnd && hasSameName && a.hasFailed === b.hasFailed;
 }
 
 function isLater(run: FinishedRun, earlier: FinishedRun): boolean {
