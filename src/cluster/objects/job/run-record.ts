@@ -192,7 +192,9 @@ export class RecordOfRuns implements SavedRuns {
     const isRepeat =
       mayBeFixed && [...this.recent, ...this.failures].some((one) => one.hasFailed && one.job === run.job);
     const failure = isRepeat ? { ...run, isRepeat } : run;
-    if (this.lastSuccess && makesUpFor(this.lastSuccess, failure)) return;
+    // Jobs arrive in any order, and the last success may be that of other work.
+    const successes = [this.lastSuccess ?? [], this.recent.filter(({ hasFailed }) => !hasFailed)].flat();
+    if (successes.some((success) => makesUpFor(success, failure))) return;
     const earlier = isRepeat
       ? this.failures.map((other) => (other.job === run.job ? { ...other, isRepeat } : other))
       : this.failures;
