@@ -37,7 +37,7 @@ export function conditionsOf({ conditions }: Json): readonly ParsedCondition[] {
     reason: nameIn(condition["reason"]),
     message: scalarText(condition["message"]) ?? "",
     at: timestampMs(condition["lastTransitionTime"]),
-    generation: Number(condition["observedGeneration"] ?? 0) || undefined,
+    generation: Number(scalarText(condition["observedGeneration"])) || undefined,
     severity: nameIn(condition["severity"]),
   }));
 }

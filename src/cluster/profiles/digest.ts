@@ -82,6 +82,8 @@ interface ObjectFault {
   readonly at?: number;
   /** It's about an older generation of the spec. */
   readonly isOutdated?: boolean;
+  /** The failure is final: for certain, or only if objects of its type run once. */
+  readonly end?: "certain" | "possible";
 }
 
 /** `spec.replicas`, `status.replicas` and `status.readyReplicas`. */

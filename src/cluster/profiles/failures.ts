@@ -5,13 +5,7 @@ import { conditionsIn, HEALTH, mapIn, type ParsedCondition, phaseIn, wholePhaseI
 import type { Digest } from "./digest.ts";
 import { failureMessage } from "./failure-message.ts";
 import { type Fault, faultIn, isName, unreadinessIn } from "./faults.ts";
-import { mentionsError } from "./meanings.ts";
-
-/**
- * Matches parts of a message that sound like an error but aren't, such as `error-pages`, `shop/retry`, `0 failed` or
- * `errors: 0`.
- */
-const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
+import { mentionsError, proseOf } from "./meanings.ts";
 
 type FailureFields = Pick<Digest, "fault" | "failure" | "failureHashes" | "failedAt" | "mayHaveEnded">;
 
@@ -24,9 +18,9 @@ export function failureIn(json: Json, digest: Digest): FailureFields {
   const { message, error, reason } = mapIn(json, "status");
   const texts = [found?.message, message, error, reason, found?.name, wholePhaseIn(json)];
   const { text, hashes } = failureMessage(texts.map(scalarText).find(Boolean) ?? "", digest);
-  const fault = storedFault(found, digest);
+  const fault = { ...storedFault(found, digest), ...omitUndefined({ end: endOfFault(json) }) };
   if (!text) return { fault };
-  const hasError = found?.isError === true || mentionsError(text.replaceAll(NAME_OR_ZERO, " "));
+  const hasError = found?.isError === true || mentionsError(proseOf(text));
   const failedAt = hasError && !isFinishedIn(json) ? fault.at : undefined;
   const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
   return omitUndefined({ fault, failure: text, failureHashes: hashes, failedAt, mayHaveEnded });
@@ -54,14 +48,32 @@ export function isFinishedIn(json: Json): boolean {
 /** Whether an object shows that its type runs once. The phase `Succeeded` doesn't, because it's also the steady state of some lasting types. */
 export function showsRunIn(json: Json): boolean {
   const hasEndCondition = conditionsIn(json).some(({ type }) => ENDED.test(type));
-  return hasEndTime(json) || hasEndCondition || /^(?:Completed?|Finished)$/i.test(phaseIn(json));
+  return hasEndTime(json) || hasEndCondition || /^(?:Completed?|Finished)$/i.test(outcomeIn(json));
+}
+
+function outcomeIn(json: Json): string {
+  return phaseIn(json) || phaseIn({ status: mapIn(mapIn(json, "status"), "state") });
 }
 
 function hasEndTime(json: Json): boolean {
-  const fields = Object.entries(mapIn(json, "status"));
-  return fields.some(
-    ([key, value]) => END_TIME.test(key) && typeof value === "string" && (timestampMs(value) ?? 0) > 0,
+  return hasTime(mapIn(json, "status"), END_TIME);
+}
+
+function hasTime(part: Json, name: RegExp): boolean {
+  return Object.entries(part).some(
+    ([key, value]) => name.test(key) && typeof value === "string" && (timestampMs(value) ?? 0) > 0,
   );
+}
+
+const FAILURE_TIME = /^(?:end|failure|finish|termination)Time(?:stamp)?$/;
+
+/** An object that reports its health may describe a past operation in a part such as `migrationState`, so only its own time counts. */
+function endOfFault(json: Json): NonNullable<Digest["fault"]>["end"] {
+  const status = mapIn(json, "status");
+  if (hasTime(status, FAILURE_TIME)) return "certain";
+  if (!/^(?:failed|error|errored)$/i.test(outcomeIn(json)) || isLongLived(conditionsIn(json))) return undefined;
+  const parts = Object.keys(status).filter((key) => /^(?!last|previous)\w+State$/.test(key));
+  return parts.some((key) => hasTime(mapIn(status, key), FAILURE_TIME)) ? "certain" : "possible";
 }
 
 /**

@@ -1,5 +1,5 @@
-// Decides whether an object of an unknown type is failing. This is the only definition: the list of failing objects and
-// the controller checks both use it, unless a profile has its own.
+// Decides whether an object of an unknown type is failing. The list of failing objects and the controller checks both use
+// this definition, unless a profile has its own.
 //
 // An object fails if its status reports an error, or if it isn't ready and has no excuse, such as work in progress or
 // being switched off. `Ready=True` is the operator's own summary, so next to it, other False conditions only describe options.
@@ -18,7 +18,7 @@ import {
   wholePhaseIn,
 } from "./conditions.ts";
 import { workIn } from "./conventions.ts";
-import { describesHealth, isBadIfTrue, isErrorType, mentionsError, saysAbsent, saysOff } from "./meanings.ts";
+import { describesHealth, isBadIfTrue, isErrorType, mentionsError, proseOf, saysAbsent, saysOff } from "./meanings.ts";
 
 /** What an object's status says is wrong. */
 export interface Fault extends Pick<ParsedCondition, "at" | "generation"> {
@@ -45,10 +45,23 @@ export function faultIn(json: Json): Fault | undefined {
   const unhealthy = all.find(isUnhealthy);
   const field = errorFieldIn(json, isReady);
   if (field) return { ...field, ...(unhealthy && { message: unhealthy.message, at: unhealthy.at }) };
-  if (workIn(json) || isSwitchedOff(json)) return undefined;
+  if (workIn(json) || isOffInSpec(json)) return undefined;
+  const explained = own.find((one) => isUnhealthy(one) && hasErrorMessage(one));
+  if (explained) return faultOf(explained, false);
+  if (isOffInStatus(json, own)) return undefined;
   const hasSummary = isReady || own.some((one) => one.status === "True" && /^(?:Available|Healthy)$/.test(one.type));
   const unready = all.find((one) => (isUnhealthy(one) || (!hasSummary && isUnready(one))) && !isExcused(one));
   return unready ? faultOf(unready, false) : badHealthIn(status);
+}
+
+/**
+ * Whether the object fails as a whole, so that its controller may have nothing new to write. A fault in one part, such as
+ * `LastBackupSucceeded=False`, doesn't excuse an ignored change or a missed run.
+ */
+export function failsAsWhole(json: Json): boolean {
+  const conditions = conditionsIn(json);
+  const hasError = mentionsError(phaseIn(json)) || conditions.some(isError);
+  return (hasError || (conditions.some(isUnhealthy) && !workIn(json))) && faultIn(json) !== undefined;
 }
 
 /** For an object that a profile calls failing, although the conventions have an excuse for it. */
@@ -91,10 +104,20 @@ function hasErrorReason(condition: ParsedCondition): boolean {
   const { type, status, reason, severity } = condition;
   if (severity === "Info" || isErrorType(type) || saysOff(reason)) return false;
   if (status === "True") return (isBadIfTrue(type) || /^(?:Completed?|Finished)$/.test(type)) && mentionsError(reason);
-  if (isBadIfTrue(type)) return false;
+  // An entry without a status is a step in a history.
+  if (isBadIfTrue(type) || status === "") return false;
   // An optional feature is False because something is absent, too.
   const isWeak = saysAbsent(reason) && !describesHealth(type);
   return (status === "False" && severity === "Error") || (mentionsError(reason) && !isWeak);
+}
+
+/** A long message has its error near the start or the end. */
+const MAX_SEARCHED_LENGTH = 500;
+
+/** Whether the message names an error, which outweighs a harmless reason such as `Pending`. What is switched off is often absent too. */
+function hasErrorMessage({ message }: ParsedCondition): boolean {
+  const prose = proseOf(`${message.slice(0, MAX_SEARCHED_LENGTH)} ${message.slice(-MAX_SEARCHED_LENGTH)}`);
+  return mentionsError(prose) && !saysAbsent(prose);
 }
 
 function isUnready({ type, status }: ParsedCondition): boolean {
@@ -148,11 +171,21 @@ function badHealthIn(status: Json): Fault | undefined {
   return value === undefined ? undefined : faultOfField(value.replace(" ", ""), false);
 }
 
-/** Whether nobody expects the object to be ready, as with a stopped virtual machine or an application without replicas. */
-function isSwitchedOff(json: Json): boolean {
-  const { replicas, running } = mapIn(json, "spec");
-  const states = [phaseIn(json), ...statesIn(mapIn(json, "status"), 1)];
+/** Whether the user has switched the object off, as with an application without replicas. */
+function isOffInSpec(json: Json): boolean {
+  const { replicas, running, stopped, shutdown } = mapIn(json, "spec");
+  return replicas === 0 || running === false || stopped === true || shutdown === true;
+}
+
+/** The object has ended, or waits until something uses it. */
+const IDLE_PHASE = /^(?:Succeeded|Completed?|WaitForFirstConsumer|PendingPopulation)$/;
+const OFF_TYPE = /^(?:stopped|halted|hibernat\w+)$/i;
+
+/** Whether nobody expects the object to be ready, as with a stopped virtual machine or a hibernating database. */
+function isOffInStatus(json: Json, conditions: readonly ParsedCondition[]): boolean {
   return (
-    replicas === 0 || running === false || states.some(saysOff) || /^(?:Succeeded|Completed?)$/.test(phaseIn(json))
+    [phaseIn(json), ...statesIn(mapIn(json, "status"), 1)].some(saysOff) ||
+    IDLE_PHASE.test(phaseIn(json)) ||
+    conditions.some(({ type, status }) => status === "True" && OFF_TYPE.test(shortTypeOf(type)))
   );
 }

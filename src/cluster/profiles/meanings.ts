@@ -45,6 +45,17 @@ export function mentionsError(text: string): boolean {
   return errorWordsIn(text).some((word, index, words) => ERRORS.has(word) && !deniesError(words[index - 1], word));
 }
 
+/**
+ * Matches parts of a message that sound like an error but aren't, such as `error-pages`, `shop/retry`, `0 failed` or
+ * `errors: 0`.
+ */
+const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
+
+/** Returns the part of a message in which a word for an error counts. */
+export function proseOf(message: string): string {
+  return message.replaceAll(NAME_OR_ZERO, " ");
+}
+
 /** `NoRetry` and `NotRetryable` still report an error. */
 function deniesError(before: string | undefined, word: string): boolean {
   return (before === "without" || NEGATIONS.has(before ?? "")) && !word.startsWith("retry");
@@ -63,7 +74,7 @@ export function saysAbsent(reason: string): boolean {
 }
 
 const SWITCHED_OFF =
-  / (?:disabled|skipped|stopped|halted|hibernat\w+|suspended|paused|scaled to zero|not (?:configured|requested|required|enabled|needed|applicable|supported|used)) /;
+  / (?:disabled|skipped|stopped|halted|hibernat\w+|suspended|paused|inactive|no traffic|scaled to zero|not (?:configured|requested|required|enabled|needed|applicable|supported|used)) /;
 
 /** Whether a reason or a phase says that something is off on purpose, such as `Disabled` or `NotRequested`. */
 export function saysOff(name: string): boolean {
@@ -77,6 +88,8 @@ const HEALTH_WORDS = wordSet(`ready synced synchronized available reconciled hea
 /** Whether a condition of this type is bad if it is false. */
 export function describesHealth(type: string): boolean {
   const words = splitWords(type.slice(type.lastIndexOf("/") + 1));
+  // `UpdateAvailable=False` is good news.
+  if (/(?:update|upgrade|version)s?available$/i.test(type)) return false;
   return (HEALTH_WORDS.has(words.at(-1) ?? "") || words[0] === "ready") && !isBadIfTrue(type);
 }
 

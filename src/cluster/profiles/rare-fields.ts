@@ -42,7 +42,7 @@ export function rareFieldsIn(json: Json, digest: Digest, profile: Profile, isAss
   if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
-    ...errorsIn(json, digest, profile.failing === undefined ? !isAssumed : builtInProfiles.includes(profile)),
+    ...errorsIn(json, digest, profile.failing === undefined || builtInProfiles.includes(profile)),
     ...endIn(json),
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
@@ -55,8 +55,8 @@ function endIn(json: Json): RareFields {
 }
 
 /**
- * `addsConventions`: the state doesn't show every fault. A profile may say nothing about failures, and a built-in one
- * only names those that keep its controller from responding.
+ * `addsConventions`: the state doesn't show every fault. The conventions and the built-in profiles only put those there
+ * that keep a controller from responding.
  */
 function errorsIn(json: Json, digest: Digest, addsConventions: boolean): RareFields {
   const { state } = digest;

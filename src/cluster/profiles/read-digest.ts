@@ -36,7 +36,7 @@ import {
   unhandledRequestIn,
   workIn,
 } from "./conventions.ts";
-import { faultIn } from "./faults.ts";
+import { failsAsWhole } from "./faults.ts";
 import { type Digest, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
 import { rareFieldsIn } from "./rare-fields.ts";
@@ -118,7 +118,7 @@ function stateReader(profile: Profile, group: string): StateReader {
     tests === undefined && isAssumed(profile) ? convention : anyOf(tests);
   const foreign = anyOf(profile.foreign);
   const paused = testOf(profile.paused, (json) => isPaused(json, group));
-  const failing = testOf(profile.failing, (json) => faultIn(json) !== undefined);
+  const failing = testOf(profile.failing, failsAsWhole);
   return (json, hasRetry, isReconciled) => {
     if (foreign(json)) return "foreign";
     // Whatever keeps the scheduler from handling a pod no longer matters once it has handled it.

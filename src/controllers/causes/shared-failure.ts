@@ -100,6 +100,7 @@ function newestFailures(
   if (!newest) return [];
   const lastOther = objects
     .filter((object) => object.state === "active" && object.isReconciled && !object.work && !inEvents.has(object))
+    .filter(({ failure }) => failure === undefined || !waits.type.isAssumed)
     .concat(failures.find((failure) => !failAlike(failure, newest))?.object ?? [])
     .reduce((last, object) => Math.max(last, createdAt(object)), Number.NEGATIVE_INFINITY);
   return failures.filter(({ object }) => createdAt(object) > lastOther);

@@ -7,7 +7,9 @@ import type { ControllerObjects } from "../row.ts";
  */
 export function finishedTestOf({ waits }: ControllerObjects): (object: Digest) => boolean {
   let runsOnce: boolean | undefined;
-  return ({ isFinished, mayHaveEnded }) =>
+  return ({ isFinished, mayHaveEnded, fault }) =>
     isFinished === true ||
-    (mayHaveEnded === true && (runsOnce ??= [...waits.objects()].some(({ showsRun }) => showsRun)));
+    fault?.end === "certain" ||
+    ((mayHaveEnded === true || fault?.end === "possible") &&
+      (runsOnce ??= [...waits.objects()].some(({ showsRun }) => showsRun)));
 }

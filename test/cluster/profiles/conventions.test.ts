@@ -191,6 +191,23 @@ describe("a promised run", () => {
   });
 });
 
+describe("a fault in one part of an object", () => {
+  const conditions = [condition("LastBackupSucceeded", "False", "3h", "BackupFailed")];
+
+  it.each<[string, Shape, string]>([
+    ["an ignored change", { ...changed("20m"), status: { observedGeneration: 1, conditions } }, BEHIND],
+    [
+      "a missed run",
+      { status: { observedGeneration: 1, conditions, nextScheduleTime: ago("20m") } },
+      "warning RunOverdue",
+    ],
+    ["overdue work", { written: "2h", status: { observedGeneration: 1, conditions, phase: "Provisioning" } }, WORK],
+    ["nothing else", { status: { observedGeneration: 1, conditions } }, QUIET],
+  ])("with %s", async (_, shape, verdict) => {
+    expect(await verdictOn(shape)).toBe(verdict);
+  });
+});
+
 describe("a requested reconcile", () => {
   it.each([
     ["20m", "first", "warning RequestNotHandled"],

@@ -14,6 +14,7 @@ function conditions(...texts: string[]) {
 }
 
 const having = (...texts: string[]) => ({ conditions: conditions(...texts) });
+const saying = (text: string, message: string) => ({ conditions: [{ ...conditions(text)[0], message }] });
 
 function digestOf(
   status: unknown,
@@ -53,15 +54,27 @@ describe("a custom object", () => {
     ["NotReady", having("Ready=False/cannot reach https://db, again"), having("Ready=Unknown/Progressing")],
     ["Denied", { conditions: { Ready: { status: false, reason: "Denied" } } }, { conditions: { Ready: "True" } }],
     ["Failed", "Failed", "Ready"],
+    ["ClusterIsNotReady", having("Ready=False/ClusterIsNotReady", "db.io/hibernation=False"), having("Ready=False/ClusterIsNotReady", "db.io/hibernation=True")],
+    ["NameTaken", having("Established=False/NameTaken"), having("Established=False/InactiveResource")],
+    ["NoPods", having("Ready=False/NoPods"), having("Ready=False/NoTraffic")],
+    ["NotBackendAvailable", having("BackendAvailable=False"), having("UpdateAvailable=False")],
+    ["NotReady", { phase: "Bound", ...having("Ready=False") }, { phase: "WaitForFirstConsumer", ...having("Ready=False") }],
+    ["CheckFailed", having("Installed=False/CheckFailed"), { conditions: [{ phase: "Failed", reason: "CheckFailed" }, { phase: "Succeeded" }] }],
+    ["Pending", saying("Synced=False/Pending", "failed to log in"), saying("Synced=False/Pending", "waiting for shop/error-pages")],
+    ["SyncSkipped", saying("Synced=False/SyncSkipped", "access denied"), saying("Synced=False/SyncSkipped", "target not found")],
+    ["Down", { phase: "Stopped", ...saying("Ready=False/Down", "disk error") }, { phase: "Stopped", ...saying("Ready=False/Down", "stopped by a user") }],
   ])("fails with %s if its status is %j, but not if it is %j", (reason, failing, healthy) => {
-    expect(digestOf(failing)).toMatchObject({ state: "failing", fault: { reason } });
+    expect(digestOf(failing)).toMatchObject({ fault: { reason } });
     expect(digestOf(healthy)).toMatchObject({ state: "active" });
     expect(digestOf(healthy).fault).toBeUndefined();
   });
 
-  it.each([{ replicas: 0 }, { running: false }, { suspend: true }])("isn't expected to be ready with %j", (spec) => {
-    expect(digestOf(having("Ready=False/NoPods"), spec).fault).toBeUndefined();
-  });
+  it.each([{ replicas: 0 }, { running: false }, { suspend: true }, { stopped: true }, { shutdown: true }])(
+    "isn't expected to be ready with %j",
+    (spec) => {
+      expect(digestOf(having("Ready=False/NoPods"), spec).fault).toBeUndefined();
+    },
+  );
 
   it("fails by the conventions beside a built-in profile, but only by a user's own test", () => {
     const certificate = { ...WIDGET, group: "cert-manager.io", kind: "Certificate", resource: "certificates" };
@@ -70,6 +83,21 @@ describe("a custom object", () => {
     const profile = { ...WIDGET, failing: ["status.broken"] };
     expect(digestOf(status, {}, WIDGET, profile).fault).toBeUndefined();
     expect(digestOf({ broken: true }, {}, WIDGET, profile).fault?.reason).toBe("Failing");
+  });
+
+  it.each([
+    ["failing", having("Ready=False/NoPods")],
+    ["failing", having("Ready=True", "Stalled=True")],
+    ["failing", { phase: "Failed" }],
+    ["active", having("LastBackupSucceeded=False/Failed")],
+    ["active", { parents: [having("ResolvedRefs=False/BackendNotFound")] }],
+  ])("has a fault, and is %s for the controller checks, with the status %j", (state, status) => {
+    expect(digestOf(status)).toMatchObject({ state, fault: expect.anything() });
+  });
+
+  it("may have any value as a condition's generation", () => {
+    const status = { conditions: [{ type: "Ready", status: "False", observedGeneration: { toString: 1 } }] };
+    expect(digestOf(status).fault?.reason).toBe("NotReady");
   });
 
   it("may have a status of any shape", async () => {

@@ -146,6 +146,28 @@ describe("a failing object", () => {
     expect(await series("object_alert_since")).toHaveLength(state === "warning" ? 1 : 0);
   });
 
+  const at = "2025-12-31T00:00:00Z";
+  const unready = { conditions: [{ type: "Ready", status: "False" }] };
+
+  it.each([
+    ["finished", { ...unready, failureTime: at }, {}],
+    ["warning", { ...unready, lastFailureTime: at }, {}],
+    ["finished", { applicationState: { state: "FAILED" }, terminationTime: at }, {}],
+    ["finished", { phase: "Failed", migrationState: { endTimestamp: at } }, {}],
+    ["warning", { ...unready, phase: "Failed", migrationState: { endTimestamp: at } }, {}],
+    ["finished", { state: "Error" }, { state: "Completed" }],
+    ["warning", { state: "Error" }, { state: "Ready" }],
+    ["finished", { state: { phase: "Failed" } }, { state: { phase: "Completed" } }],
+  ])("is %s with the status %j, next to one with %j", async (state, failed, other) => {
+    await start();
+    for (const [name, status] of Object.entries({ a: failed, b: other })) {
+      cluster.objects.create(widgets, { metadata: { name }, spec: {} });
+      cluster.objects.patch(widgets, name, { status });
+    }
+    await wait(11);
+    expect(await states()).toEqual([`a ${state}`]);
+  });
+
   it("is unknown, and not healthy, if its conditions can't be read", async () => {
     await start();
     set("shop/api", "True", { status: { conditions: "see the log" } });
