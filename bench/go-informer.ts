@@ -9,7 +9,8 @@ import { Child } from "./child.ts";
 const TOOLS: readonly Tool[] = ["openssl", "etcd", "kube-apiserver", "client-go-bench"];
 const PODS = 200;
 const EVENTS = 2_000;
-const ROUNDS = 3;
+/** Single rounds differ by a tenth. */
+const ROUNDS = 9;
 const WRITERS = 8;
 const PATH = "/api/v1/namespaces/default/pods";
 /** A typed factory receives protobuf, and a dynamic one JSON. */

@@ -10,7 +10,7 @@ import (
 	"errors"
 	"io"
 	"math"
-	"slices"
+	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -21,7 +21,7 @@ import (
 // and a bookmark's annotations.
 type frame struct {
 	metav1.PartialObjectMetadata
-	bytes      []byte
+	bytes      *bytes.Buffer
 	isProtobuf bool
 }
 
@@ -31,6 +31,9 @@ const (
 	// readSize holds several ordinary objects.
 	readSize = 16 << 10
 )
+
+// frameBuffers has empty buffers. Copying each event to new memory would take a good part of the relay's CPU time.
+var frameBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // frameDecoder is a watch.Decoder whose objects are frames, except for the Status of an error.
 type frameDecoder struct {
@@ -60,12 +63,13 @@ func (d *frameDecoder) Decode() (watch.EventType, runtime.Object, error) {
 		}
 		return "", nil, io.EOF
 	}
-	found := &frame{bytes: slices.Clone(d.scanner.Bytes()), isProtobuf: d.isProtobuf}
+	found := &frame{bytes: frameBuffers.Get().(*bytes.Buffer), isProtobuf: d.isProtobuf}
+	found.bytes.Write(d.scanner.Bytes())
 	read := readJSONEvent
 	if d.isProtobuf {
 		read = readProtobufEvent
 	}
-	switch kind, object := read(found.bytes, &found.ObjectMeta); kind {
+	switch kind, object := read(d.scanner.Bytes(), &found.ObjectMeta); kind {
 	case watch.Added, watch.Modified, watch.Deleted:
 		return kind, found, nil
 	case watch.Bookmark:

@@ -41,7 +41,7 @@ func TestAFrameHasItsKeyAndItsOwnBytes(t *testing.T) {
 		events := framesOf([]byte(text+text+text[:len(text)-1]), name == "protobuf")
 		for range 2 {
 			kind, found, err := events.Decode()
-			if got, _ := found.(*frame); err != nil || kind != watch.Added || keyOf(got) != "shop/a" || versionOf(got) != 7 || string(got.bytes) != text {
+			if got, _ := found.(*frame); err != nil || kind != watch.Added || keyOf(got) != "shop/a" || versionOf(got) != 7 || got.bytes.String() != text {
 				t.Fatalf("%s: %v %+v %v", name, kind, found, err)
 			}
 		}

@@ -71,7 +71,7 @@ type watchBody struct {
 	isListing  bool
 	// current is the event that client-go is reading or handling, and unread is the rest of its bytes.
 	current watch.Event
-	unread  []byte
+	unread  *bytes.Buffer
 	// early is an event that awaitHeaders has taken.
 	early watch.Event
 	// hasEnded means that the watch has ended by itself, so the reflector is going to send another request.
@@ -100,7 +100,7 @@ func (b *watchBody) awaitHeaders(sent *exchange) answered {
 }
 
 func (b *watchBody) Read(buffer []byte) (int, error) {
-	if len(b.unread) == 0 {
+	if b.unread == nil {
 		b.accept()
 		if b.current, b.early = b.early, (watch.Event{}); b.current.Object == nil {
 			b.current = <-b.events.ResultChan()
@@ -110,15 +110,19 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 			b.unread, object.bytes = object.bytes, nil
 		case *metav1.Status:
 			b.hasEnded.Store(true)
-			b.unread = errorFrame(object, b.isProtobuf)
+			b.unread = bytes.NewBuffer(errorFrame(object, b.isProtobuf))
 		default:
 			b.hasEnded.Store(true)
 			return 0, io.EOF
 		}
 	}
-	count := copy(buffer, b.unread)
-	// Even an empty slice would keep a large object in memory while client-go decodes it.
-	if b.unread = b.unread[count:]; len(b.unread) == 0 {
+	count := copy(buffer, b.unread.Next(len(buffer)))
+	if b.unread.Len() == 0 {
+		// The pool would keep a large object in memory while client-go decodes it.
+		if b.unread.Cap() <= readSize {
+			b.unread.Reset()
+			frameBuffers.Put(b.unread)
+		}
 		b.unread = nil
 	}
 	return count, nil
