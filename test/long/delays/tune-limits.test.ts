@@ -109,7 +109,11 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     });
     const tune = (...flags: string[]): ReturnType<typeof stalewatch> =>
       stalewatch("tune", "--prometheus", prometheus.url, ...flags);
-    await eventually("an estimate", async () => (await tune("orders")).stdout.includes("(estimate: "), PATIENCE);
+    await eventually(
+      "an estimate",
+      async () => (await tune("orders", "--details")).stdout.includes("(estimate: "),
+      PATIENCE,
+    );
     const [{ stdout }, rows] = [await tune("orders", "--details"), await syncPeriodRows(prometheus)];
     console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
     expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/m);

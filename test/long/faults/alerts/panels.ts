@@ -96,7 +96,8 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
   if (!dashboard) throw new Error("there is no dashboard Sync period");
   const ask = responsesOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
-  const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of the sync period"]); // only the libraries export a period
+  // Only the libraries export a period and measure resyncs.
+  const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of the sync period", "Resyncs"]);
   for (const panel of panelsOf(dashboard).filter(({ title }) => !exempt.has(title))) {
     const cells = (await computePanel(panel, ask)).flat();
     if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
