@@ -290,6 +290,16 @@ describe("an overloaded controller", () => {
     expect((await tune({ [LIMITER]: undefined, [`process ${WORK}`]: 50 })).limit).toBe("workers");
   });
 
+  it.each([
+    ["orders", 20, "rate-limiter"],
+    ["orders", 50, "workers"],
+    ["externalsecret", 50, "rate-limiter"],
+  ])("named %s, with %i calls per second and no metric for waits, is limited by %s", async (name, calls, limit) => {
+    const query = prometheus({ [LIMITER]: undefined, rest_client_requests_total: calls }, 20, [name]);
+    const measurement = await measureWithPrometheus(name, {}, { query, selector: "", historySeconds: 3_600 });
+    expect(recommend(name, measurement).limit).toBe(limit);
+  });
+
   it("is not blamed for the waits of a busier controller in its process", async () => {
     expect(await tune({ ...THROTTLED, [`process ${WORK}`]: 50 })).toMatchObject({
       limit: "workers",

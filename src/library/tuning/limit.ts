@@ -151,6 +151,8 @@ export interface ClientLimit {
   readonly qpsFactor: number;
   readonly isUnlimited: boolean;
   readonly isSettable: boolean;
+  /** It's a known program, rather than the user's own code. */
+  readonly hasFlag: boolean;
 }
 
 /**
@@ -180,14 +182,20 @@ function findRejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 
   };
 }
 
-/** If a backlog comes with exactly one of these rates, that is hardly a coincidence. */
-const USUAL_LIMITS: readonly number[] = [5, 20, 50, 100];
+/** The defaults of client-go and of older controller-runtime. If a backlog comes with exactly such a rate, that is hardly a coincidence. */
+const LIBRARY_LIMITS: readonly number[] = [5, 20];
+/** Programs with a flag for the limit also ship with higher ones. */
+const PROGRAM_LIMITS: readonly number[] = [...LIBRARY_LIMITS, 50, 100];
 
 /** Returns the given or usual limit that the measured calls match. */
-function findReachedLimit(pressure: Pressure, { kubeApiQps, qpsFactor, isUnlimited }: ClientLimit): number | undefined {
+function findReachedLimit(
+  pressure: Pressure,
+  { kubeApiQps, qpsFactor, isUnlimited, hasFlag }: ClientLimit,
+): number | undefined {
   const { requestsPerSecond: calls = 0, busyWorkers = 0 } = pressure.process;
+  const limits = hasFlag ? PROGRAM_LIMITS : LIBRARY_LIMITS;
   // The calls of several busy controllers can add up to a usual limit by chance.
-  const usual = pressure.busyWorkers >= busyWorkers / 2 && !isUnlimited ? USUAL_LIMITS : [];
+  const usual = pressure.busyWorkers >= busyWorkers / 2 && !isUnlimited ? limits : [];
   // Leader election has a client of its own.
   return (kubeApiQps === undefined ? usual : [kubeApiQps])
     .map((qps) => qps * qpsFactor)
@@ -280,7 +288,7 @@ export function notRuledOut(pressure: Pressure, mayHaveRateLimit: boolean): read
   return [
     mayHaveRateLimit &&
       inLimiter === undefined &&
-      calls > Math.min(...USUAL_LIMITS) &&
+      calls > Math.min(...LIBRARY_LIMITS) &&
       `A client rate limit of about ${amount(calls)} calls per second. If the program is run with one, set --kube-api-qps.`,
     isShared &&
       "The client's rate limiter: calls are waiting for it, but they may come from other controllers in the process.",

@@ -126,6 +126,7 @@ function findObstacleIn(
     qpsFactor: settings.clientFactors?.qps ?? 1,
     isUnlimited: settings.isUnlimited === true,
     isSettable: (settings.qps ?? settings.callsPerWorker) !== undefined,
+    hasFlag: settings.isCode !== true,
   };
   return pressure && findObstacle(pressure, client);
 }
