@@ -77,17 +77,25 @@ groups:
             or last_over_time(instance:stalewatch_internal_expected:timestamp[1d])
           )
       # The operator processes that should be running: those that are still a target, and the last one of a
-      # workload whose new pods have never worked.
+      # workload whose new pods have never worked. If the labels show no workload, a program's id comes from the
+      # name that it exports, but a dead target is named after its job. So the last branch expects every program
+      # of such a job while all targets are down.
       - record: instance:stalewatch_internal_expected:timestamp
         expr: |-
           instance:stalewatch_internal_known:timestamp
             and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
+          or instance:stalewatch_internal_known:timestamp
+            and on (cluster, namespace, job, instance, pod) up == 0
           or instance:stalewatch_internal_known:timestamp
             and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             and on (cluster, namespace, job, instance) up
           or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
             and on (cluster, job, program_id) instance:stalewatch_internal_program:info
             unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
+          or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp) and on (cluster, namespace, job) (
+            label_join(max by (cluster, namespace, job) (up) == 0, "program_id", "/", "namespace", "job")
+            and on (cluster, job, program_id) instance:stalewatch_internal_program:info{service=""}
+          )
       # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
       # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
       - record: instance:stalewatch_internal_health:score
@@ -174,7 +182,7 @@ groups:
         expr: |-
           group by (cluster, namespace, job, program, program_id) (
             last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
-            unless on (cluster, program_id) instance:stalewatch_internal_program:info
+            unless on (cluster, program_id) (instance:stalewatch_internal_program:info or instance:stalewatch_internal_expected:timestamp)
             unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
             unless on (cluster, namespace, job, instance, pod) up
           )

@@ -102,7 +102,7 @@ const controllerGone: AlertRule = {
   severity: "warning",
   expr: `group by (${ABOUT_PROGRAM}) (
   last_over_time(${EXPECTED}[1h])
-  unless on (cluster, program_id) ${NAMES}
+  unless on (cluster, program_id) (${NAMES} or ${EXPECTED})
   unless on (cluster, namespace, program) ${NAMES}
   unless on (${INSTANCE}, pod) up
 )`,
@@ -138,15 +138,22 @@ topk by (${INSTANCE}) (1,
   or last_over_time(${EXPECTED}[1d])
 )`,
     [EXPECTED]: `# The operator processes that should be running: those that are still a target, and the last one of a workload
-# whose new pods have never worked.
+# whose new pods have never worked. If the labels show no workload, a program's id comes from the name that it exports, but
+# a dead target is named after its job. So the last branch expects every program of such a job while all targets are down.
 ${KNOWN}
   and on (${INSTANCE}, program_id) ${NAMES}
+or ${KNOWN}
+  and on (${INSTANCE}, pod) up == 0
 or ${KNOWN}
   and on (${INSTANCE}) ${CRASHING}
   and on (${INSTANCE}) up
 or topk by (${WORKLOAD}) (1, ${KNOWN})
   and on (${WORKLOAD}) ${NAMES}
-  unless on (${WORKLOAD}) ${OPERATORS}`,
+  unless on (${WORKLOAD}) ${OPERATORS}
+or topk by (${WORKLOAD}) (1, ${KNOWN}) and on (${JOB}) (
+  label_join(max by (${JOB}) (up) == 0, "program_id", "/", "namespace", "job")
+  and on (${WORKLOAD}) ${NAMES}{service=""}
+)`,
   },
   alerts: [controllerDown, controllerRestarting, controllerGone],
 };

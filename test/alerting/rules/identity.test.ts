@@ -70,6 +70,7 @@ const DIES = { diesAt: 5 };
 const NEVER_UP = { from: 10, diesAt: 0 };
 const HANGS = { hangsAt: 5 };
 const STAGING = { labels: { namespace: "staging" } };
+const NAMED_ONLY = { exports: "charts", labels: { pod: "" } };
 const ANNOTATED = { job: "kubernetes-pods" };
 const byService = (service: string): Labels => ({ job: "kubernetes-service-endpoints", service, pod: "" });
 
@@ -130,6 +131,29 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...a
     [pod(HELM, { until: 5, exports: "charts" }), pod(NEW_HELM, { from: 5, diesAt: 0 })],
     "ControllerDown charts ops/helm",
   ],
+  "such a rollout without a pod label": [
+    [pod(HELM, { until: 10, ...NAMED_ONLY }), pod(NEW_HELM, { ...NEVER_UP, ...NAMED_ONLY })],
+    "ControllerDown charts ops/charts",
+  ],
+  "such a rollout of pods whose names show no workload": [
+    [pod("helm-old", { until: 10, exports: "charts" }), pod("helm-new", NEVER_UP)],
+    "ControllerDown charts ops/charts",
+  ],
+  "a working rollout without a pod label": [
+    [pod(HELM, { until: 10, ...NAMED_ONLY }), pod(NEW_HELM, { from: 12, ...NAMED_ONLY })],
+  ],
+  "a removal without a pod label, beside a running and a dead target": [
+    [
+      pod(HELM, { until: 10, ...NAMED_ONLY }),
+      pod(SOURCE, NAMED_ONLY).slice(0, 1),
+      pod("web", { ...DIES, ...NAMED_ONLY }).slice(0, 1),
+    ],
+    "ControllerGone charts ops/charts",
+  ],
+  "a removal beside a dead target of another workload": [
+    [pod(HELM, { until: 10, exports: "charts" }), pod(SOURCE, DIES).slice(0, 1)],
+    "ControllerGone charts ops/helm",
+  ],
   "such a rollout while the previous pod still works": [[pod(HELM), pod(NEW_HELM, NEVER_UP)]],
   "a rollout that renames the workload, and never responds": [
     [pod("helm-4-b7tlm", { until: 10 }), pod("helm-5-zq8wn", NEVER_UP)],
@@ -187,8 +211,17 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
     const minutes = 26 * 60;
     const { groups } = ruleFile({ controllerOnly: true });
     const needed = groups.filter(({ name }) => /programs|availability/.test(name));
-    const alerts = firedAlerts({ groups: needed }, pod(HELM, { ...DIES, exports: "charts" }), minutes, 30);
-    expect(alerts.map((alert) => describeAlert(alert, minutes))).toEqual(["ControllerDown charts ops/helm"]);
+    const withoutPod = { pod: "", namespace: "static" };
+    const pods = [
+      pod(HELM, { ...DIES, exports: "charts" }),
+      pod(HELM, { ...DIES, exports: "charts", labels: withoutPod }),
+      pod(SOURCE, { exports: "sources", labels: withoutPod }),
+    ];
+    const alerts = firedAlerts({ groups: needed }, pods.flat(), minutes, 30);
+    expect(alerts.map((alert) => describeAlert(alert, minutes)).toSorted()).toEqual([
+      "ControllerDown charts ops/helm",
+      "ControllerDown charts static/charts",
+    ]);
   });
 
   it("let the page about a dead program lead with the cause that the sidecar knows", () => {

@@ -609,7 +609,7 @@ generated: {
         },
         {
           "record": "instance:stalewatch_internal_expected:timestamp",
-          "expr": "instance:stalewatch_internal_known:timestamp\n  and on ({{ $.clusterLabel }}, namespace, job, instance, program_id) instance:stalewatch_internal_program:info\nor instance:stalewatch_internal_known:timestamp\n  and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crashing:group\n  and on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor topk by ({{ $.clusterLabel }}, job, program_id) (1, instance:stalewatch_internal_known:timestamp)\n  and on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_program:info\n  unless on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_operator:timestamp",
+          "expr": "instance:stalewatch_internal_known:timestamp\n  and on ({{ $.clusterLabel }}, namespace, job, instance, program_id) instance:stalewatch_internal_program:info\nor instance:stalewatch_internal_known:timestamp\n  and on ({{ $.clusterLabel }}, namespace, job, instance, pod) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0\nor instance:stalewatch_internal_known:timestamp\n  and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crashing:group\n  and on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor topk by ({{ $.clusterLabel }}, job, program_id) (1, instance:stalewatch_internal_known:timestamp)\n  and on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_program:info\n  unless on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_operator:timestamp\nor topk by ({{ $.clusterLabel }}, job, program_id) (1, instance:stalewatch_internal_known:timestamp) and on ({{ $.clusterLabel }}, namespace, job) (\n  label_join(max by ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) == 0, \"program_id\", \"/\", \"namespace\", \"job\")\n  and on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_program:info{service=\"\"}\n)",
         },
         {
           "record": "instance:stalewatch_internal_health:score",
@@ -667,7 +667,7 @@ generated: {
         },
         {
           "alert": "StalewatchControllerGone",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n  last_over_time(instance:stalewatch_internal_expected:timestamp[1h])\n  unless on ({{ $.clusterLabel }}, program_id) instance:stalewatch_internal_program:info\n  unless on ({{ $.clusterLabel }}, namespace, program) instance:stalewatch_internal_program:info\n  unless on ({{ $.clusterLabel }}, namespace, job, instance, pod) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)\nunless on ({{ $.clusterLabel }}) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(stalewatch_controller_removed_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[1h])",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n  last_over_time(instance:stalewatch_internal_expected:timestamp[1h])\n  unless on ({{ $.clusterLabel }}, program_id) (instance:stalewatch_internal_program:info or instance:stalewatch_internal_expected:timestamp)\n  unless on ({{ $.clusterLabel }}, namespace, program) instance:stalewatch_internal_program:info\n  unless on ({{ $.clusterLabel }}, namespace, job, instance, pod) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)\nunless on ({{ $.clusterLabel }}) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(stalewatch_controller_removed_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[1h])",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -1283,7 +1283,12 @@ generated: {
   "instance:stalewatch_internal_operator:timestamp": ["# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the","# time."],
   "instance:stalewatch_internal_crashing:group": ["# The processes that have restarted twice in 30 minutes, most recently within the last 5. For a process that","# doesn't export its start time, two outages in 20 minutes count instead."],
   "instance:stalewatch_internal_known:timestamp": ["# When each operator process was last seen, under its latest name. It's forgotten a day after the next rule","# drops it."],
-  "instance:stalewatch_internal_expected:timestamp": ["# The operator processes that should be running: those that are still a target, and the last one of a","# workload whose new pods have never worked."],
+  "instance:stalewatch_internal_expected:timestamp": [
+    "# The operator processes that should be running: those that are still a target, and the last one of a",
+    "# workload whose new pods have never worked. If the labels show no workload, a program's id comes from the",
+    "# name that it exports, but a dead target is named after its job. So the last branch expects every program",
+    "# of such a job while all targets are down.",
+  ],
   "queue:workqueue_finished:total": ["# The finished reconciles of each queue. With a native histogram, it counts the objects that workers have","# taken, or is 0 if none is finished."],
   "queue:stalewatch_internal_depth:sum": [
     "# The objects that are waiting in each queue, except in a standby, which may fill its queue without draining",
