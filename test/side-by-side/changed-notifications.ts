@@ -9,18 +9,23 @@ export interface ChangedNotifications {
   readonly scenarios: readonly string[];
 }
 
+const DEFAULTS = "the defaults";
+const OWNER_LABELS = "--owner-labels and another --cluster-label";
+const THRESHOLDS = "other thresholds, waits and severities";
+const CONTROLLER_ONLY = "--controller-only";
+
 export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "a lost label",
     reason: "StalewatchControllerNotAnswering no longer takes `controller` from a queue that has the program's name.",
-    setups: ["the defaults"],
+    setups: [DEFAULTS, OWNER_LABELS],
     scenarios: ["StalewatchControllerNotAnswering differs if it fires together with the queue of a controller"],
   },
   {
     kind: "a notification for a quiet scenario",
     reason:
       "StalewatchControllerGone is new. Without the sidecar, it can't tell an uninstall from a pod that can't start.",
-    setups: ["the defaults", "other thresholds, waits and severities"],
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS, CONTROLLER_ONLY],
     scenarios: [
       "StalewatchControllerDown differs if it was uninstalled after 9 minutes of crashes",
       "StalewatchControllerDown differs if it was uninstalled or scaled to zero",
@@ -36,7 +41,7 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "a notification for a quiet scenario",
     reason: "StalewatchControllerRestarting is new.",
-    setups: ["the defaults", "other thresholds, waits and severities"],
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS, CONTROLLER_ONLY],
     scenarios: [
       "StalewatchControllerRestarting fires and resolves",
       "StalewatchControllerRestarting fires if it loses its lease every 82 minutes",
@@ -48,7 +53,7 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "a notification for a quiet scenario",
     reason: "StalewatchObjectsFailing is new.",
-    setups: ["the defaults", "other thresholds, waits and severities"],
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS],
     scenarios: [
       "StalewatchObjectsFailing differs if they were failing before the installation",
       "StalewatchObjectsFailing fires and resolves",
@@ -61,14 +66,30 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
     kind: "one notification fewer",
     reason: "The sidecar now says which program a target is, so the program's page hides the sidecar's warning.",
-    setups: ["the defaults"],
+    setups: [DEFAULTS, OWNER_LABELS],
     scenarios: ["StalewatchCacheLagging differs if the program reports a stalled watch"],
   },
   {
     kind: "a notification for a quiet scenario",
     reason:
       "StalewatchControllerGone is new. Without the sidecar, it can't tell an uninstall from a pod that can't start.",
-    setups: ["other thresholds, waits and severities"],
+    setups: [THRESHOLDS, CONTROLLER_ONLY],
     scenarios: ["StalewatchControllerGone differs if the sidecar knows that it wants a pod"],
+  },
+  {
+    kind: "a notification for a quiet scenario",
+    reason: "StalewatchControllerGone is new, and the rules for users without a sidecar don't read its metrics.",
+    setups: [CONTROLLER_ONLY],
+    scenarios: [
+      "StalewatchControllerGone does not fire if a restarted sidecar has forgotten that it was deleted",
+      "StalewatchControllerGone does not fire if the sidecar knows that it was scaled to zero",
+    ],
+  },
+  {
+    kind: "no notification",
+    reason:
+      "A count of failed lists no longer makes a process a program. The scenario has no other sign of one, while a real sidecar exports its work queues even if every list fails.",
+    setups: [CONTROLLER_ONLY],
+    scenarios: ["StalewatchApiServerUnreachable fires if the lists of the sidecar fail meanwhile"],
   },
 ];
