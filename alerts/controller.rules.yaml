@@ -232,19 +232,19 @@ groups:
       # once it has finished something, because some never get a worker.
       - record: controller:stalewatch_internal_idle:max
         expr: |-
-          max by (cluster, job, program_id, controller) ((
+          max by (cluster, job, program, program_id, controller) ((
             increase(controller_runtime_reconcile_total[10m])
             or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
               and ignoring (controller) last_over_time(queue:workqueue_finished:total[5m]) > 0
           )
-            * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           ) == 0
       # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
       # minutes after the last reconcile.
       - alert: StalewatchControllerStopped
         expr: |-
           sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
-          and on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
+          and on (cluster, job, program, program_id, controller) controller:stalewatch_internal_idle:max
         for: 10m
         keep_firing_for: 6m
         labels:
@@ -301,7 +301,7 @@ groups:
       - record: controller:stalewatch_internal_deep:sum
         expr: |-
           sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
-          unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
+          unless on (cluster, program_id, controller) controller:stalewatch_internal_idle:max
       # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
       # been above the threshold for more than half of the last 2 hours. A queue that already holds most objects
       # ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to
@@ -367,7 +367,7 @@ groups:
           / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:sum15m) > 0.1
           or group by (cluster, namespace, job, program, program_id, controller)
             (max_over_time(result:stalewatch_internal_done:sum15m{result=~".*error"}[4m]))
-          unless on (cluster, job, program_id, controller)
+          unless on (cluster, job, program, program_id, controller)
             result:stalewatch_internal_done:sum15m{result!~".*error"}
         for: 22m
         keep_firing_for: 6m

@@ -37,7 +37,7 @@ const controllerStopped: AlertRule = {
   records: {
     [IDLE]: `# The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only
 # counts once it has finished something, because some never get a worker.
-max by (${SAME_CONTROLLER}) (${withProgramId(`(
+max by (${SAME_CONTROLLER}) (${withProgram(`(
   increase(${RECONCILES}[10m])
   or ${queueAsController(`increase(${FINISHED}[10m])`)}
     and ignoring (controller) ${last(FINISHED)} > 0
@@ -90,7 +90,7 @@ and ignoring (controller) (
     [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
 # stopped controller doesn't count, or that alert would follow its repair.
 sum by (${CONTROLLER}) (${DEPTH}) > $threshold
-unless on (${SAME_CONTROLLER}) ${IDLE}`,
+unless on (cluster, program_id, controller) ${IDLE}`,
   },
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10

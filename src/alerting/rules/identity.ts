@@ -15,8 +15,11 @@ export const LISTED = "instance:stalewatch_internal_listed:info";
 export const ABOUT_PROGRAM: string = `${JOB}, program, program_id`;
 /** The labels of an alert about one controller. */
 export const CONTROLLER: string = `${ABOUT_PROGRAM}, controller`;
-/** Enough of those labels to match two such series, because `program_id` contains the namespace. */
-export const SAME_CONTROLLER = "cluster, job, program_id, controller";
+/**
+ * Enough of those labels to match two such series, because `program_id` contains the namespace. `program` tells apart the
+ * shards of one workload if each exports a name of its own.
+ */
+export const SAME_CONTROLLER = "cluster, job, program, program_id, controller";
 
 /** Names the program of an alert in a text. */
 export const PROGRAM_NAME = "{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }}";

@@ -58,6 +58,17 @@ function pod(
   return withLabels(all, { namespace: "ops", job: "flux", pod: name, instance: name, ...labels });
 }
 
+/** A pod of the StatefulSet "helm" that exports a name of its own. Objects are always waiting for it. */
+function shard(index: number, stopsAt: number = Infinity): Series[] {
+  const name = `helm-${index}`;
+  const work = [
+    series("workqueue_depth", { name: "runner" }, 1, 1),
+    { ...series("controller_runtime_reconcile_total", { controller: "runner" }, 0, 9), from: stopsAt },
+  ];
+  const target = { namespace: "ops", job: "flux", pod: name, instance: name };
+  return [...pod(name, { exports: `shard-${index}` }), ...withLabels(work, target)];
+}
+
 function expiredLease(namespace: string): Series {
   const labels = { check: "stale-lock", reason: "LeaseNotRenewed", owner_kind: "Lease", owner_name: "helm-lock" };
   return stuck({ ...labels, severity: "critical", resource: "leases", namespace });
@@ -95,6 +106,8 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...a
     [pod(HELM, { ...DIES, exports: "charts" }), pod(HELM, { exports: "repos", labels: { instance: "other port" } })],
     "ControllerDown charts ops/helm",
   ],
+  "two working shards with names of their own": [[shard(0), shard(1)]],
+  "one of them that has stopped": [[shard(0, 5), shard(1)], "ControllerStopped shard-0 ops/helm"],
   "a dead neighbor that is no controller": [[pod(HELM), pod(SOURCE, DIES).slice(0, 1)]],
   "two Services in one job": [
     [pod(HELM, { ...DIES, labels: byService("charts") }), pod(SOURCE, { labels: byService("sources") })],
