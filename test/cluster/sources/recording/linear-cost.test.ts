@@ -23,15 +23,15 @@ function workFor({ command, textOf }: GrowingInput, size: number): Promise<numbe
 
 /**
  * In a recording, the work per object rises until a list is long enough for evaluations to be postponed, and until the first runs of a
- * CronJob have passed their thresholds.
+ * CronJob have passed their thresholds. Jobs with similar names are one workload, so their work rises until its list of failures is full.
  */
 function smallSizeOf({ name, command }: GrowingInput): number {
-  if (!command.includes("replay")) return 100;
+  if (!command.includes("replay")) return name.includes("similar names") ? 1_200 : 100;
   return name.includes("CronJob") ? 1_000 : 250;
 }
 
 /** Each recording takes as long as all dumps together. */
-const inputs = growingInputs.filter((input) => smallSizeOf(input) <= trials({ quick: 100, full: 1_000 }));
+const inputs = growingInputs.filter(({ command }) => !command.includes("replay") || trials({ quick: 0, full: 1 }) > 0);
 
 it.each(inputs)("the work for $name grows with its size", async (input) => {
   const size = smallSizeOf(input);
