@@ -59,7 +59,8 @@ export class BuiltSidecar implements AsyncDisposable {
     const built = new BuiltSidecar(sidecar, `http://127.0.0.1:${port}`);
     const isReady = async (): Promise<boolean> =>
       (await fetch(`${sidecar.urls.health}/readyz`)).ok &&
-      (await built.jobs()).findings.length >= size.stuck && (await built.#queued()) === 0;
+      (await built.jobs()).findings.length >= size.stuck &&
+      (await built.#queued()) === 0;
     await eventually("the sidecar has evaluated all objects", isReady, { timeoutMs: START_MS, everyMs: LOOK_MS });
     return built;
   }

@@ -65,7 +65,8 @@ function outsideParentheses(expr: string): string {
 /** Returns the expression of an alert without the series that are held back. */
 export function withHolds(expr: string, holds: readonly Hold[]): string {
   // `or` binds less tightly than `unless`.
-  const operand = holds.length > 0 && /\bor\b/.test(outsideParentheses(expr)) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
+  const operand =
+    holds.length > 0 && /\bor\b/.test(outsideParentheses(expr)) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
   return [operand, ...holds.map(({ on, series }) => `unless on (${on}) ${series}`)].join("\n");
 }
 

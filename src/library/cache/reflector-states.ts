@@ -157,3 +157,11 @@ export function afterNewWatch(
   if (sign === "end") return isSuspect ? "successor" : "kept";
   return sign === "failure" ? "resting" : "trial";
 }
+
+/** What is known about a watch when it ends. */
+export interface Outcome {
+  isEmpty: boolean;
+  /** A reflector without renewals has ended it, because its bookmarks had stopped. */
+  isIdle?: boolean;
+  failure?: unknown;
+}

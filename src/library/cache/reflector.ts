@@ -15,7 +15,7 @@ import { EventScreen } from "./event-screen.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
-import type { BackingOff, Checking, Listing, Progress, State, Watching } from "./reflector-states.ts";
+import type { BackingOff, Checking, Listing, Outcome, Progress, State, Watching } from "./reflector-states.ts";
 import * as transitions from "./reflector-states.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
@@ -45,14 +45,6 @@ export interface ReflectorOptions<T extends KubeObject>
   /** Returns the newest version that this process has written and the sink may lack, or "". */
   readonly writtenVersion?: () => string;
   readonly trialDelay?: TrialDelay | undefined;
-}
-
-/** What is known about a watch when it ends. */
-interface Outcome {
-  isEmpty: boolean;
-  /** A reflector without renewals has ended it, because its bookmarks had stopped. */
-  isIdle?: boolean;
-  failure?: unknown;
 }
 
 /**

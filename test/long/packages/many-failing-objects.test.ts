@@ -18,7 +18,9 @@ test("the sidecar stays within its memory limit with 10,000 failing objects, and
   const lastTransitionTime = new Date(Date.now() - 2 * 3_600_000).toISOString();
   for (let index = 0; index < COUNT; index++) {
     const message = `cannot apply widget-${index}: ${CAUSES[index % 3]}. ${"See the log for details. ".repeat(12)}`;
-    const conditions = [{ type: "Ready", status: "False", reason: `ApplyFailed${index % 3}`, message, lastTransitionTime }];
+    const conditions = [
+      { type: "Ready", status: "False", reason: `ApplyFailed${index % 3}`, message, lastTransitionTime },
+    ];
     const metadata = { namespace: `team-${index % 200}`, name: `widget-${index}` };
     cluster.objects.create(widgets, { metadata, spec: {}, status: { observedGeneration: 1, conditions } });
   }
