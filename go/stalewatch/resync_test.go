@@ -42,10 +42,10 @@ func (o *operator) reconcileEach(names ...string) {
 	}
 }
 
-// remove returns when the cache no longer has the object.
+// remove returns when the store no longer has the object. A read would show the operator's own delete earlier.
 func (o *operator) remove(object client.Object) {
 	o.Helper()
-	o.must(o.Delete(context.Background(), object))
+	o.must(o.direct().Delete(context.Background(), object))
 	o.eventually("the cache lacks the object", func() bool {
 		return o.Get(context.Background(), client.ObjectKeyFromObject(object), object) != nil
 	})

@@ -101,6 +101,7 @@ describeReal(
         PROMETHEUS_URL: prometheus.url,
         RESOURCE: "jobs",
         TARGET: "self",
+        TYPE: "cronjobs.batch",
         WORKERS: "2",
       };
     });
