@@ -52,7 +52,7 @@
 {{- $labels := include "stalewatch.texts" $config.label | fromJson }}
 {{- $severities := include "stalewatch.texts" $config.severity | fromJson }}
 {{- $file := include "stalewatch.mixin" (dict "root" . "name" "rules") | fromJson }}
-{{- $sustained := dict "cluster:stalewatch_internal_sustained_outage:timestamp" "StalewatchApiServerUnreachable" "cluster:stalewatch_internal_sustained_lag:group" "StalewatchApiServerStale" }}
+{{- $sustained := dict "cluster:stalewatch_internal_cut_off:timestamp" "StalewatchApiServerUnreachable" "cluster:stalewatch_internal_behind:group" "StalewatchApiServerStale" }}
 {{- $groups := list }}
 {{- range $group := $file.groups }}
   {{- $rules := list }}
