@@ -75,16 +75,19 @@ describeReal("the chart's common values", ["helm"], () => {
       podLabels: {team: pod}
       dashboards: {labels: {team: grafana}}
       monitoring: {enabled: true, labels: {team: prometheus}}`);
-    const teams = ["Service", "ConfigMap", "ServiceMonitor", "PrometheusRule", "AlertmanagerConfig"].map(
+    const teams = ["Service", "ServiceMonitor", "PrometheusRule", "AlertmanagerConfig"].map(
       (kind) => ofKind(objects, kind)?.metadata.labels["team"],
     );
-    expect(teams).toEqual(["common", "grafana", "prometheus", "prometheus", "prometheus"]);
+    expect(teams).toEqual(["common", "prometheus", "prometheus", "prometheus"]);
+    expect(objects.find(({ metadata }) => metadata.labels?.["grafana_dashboard"])?.metadata.labels["team"]).toBe(
+      "grafana",
+    );
     expect(podsIn(objects)[0]?.metadata.labels["team"]).toBe("pod");
   });
 
   test("keep commonLabels off the controller's pod in mode sidecar", async () => {
     const objects = await render("{mode: sidecar, serviceAccount: {existing: a}, commonLabels: {app: monitoring}}");
-    const configMap = ofKind(objects, "ConfigMap") as Json;
+    const configMap = objects.find(({ data }) => data?.patch) as Json;
     expect(configMap.metadata.labels["app"]).toBe("monitoring");
     expect(parse(configMap["data"].patch).spec.template.metadata.labels).toEqual({ stalewatch: "stalewatch" });
   });

@@ -123,7 +123,7 @@ describeReal("the chart", [...clusterTools, "helm", "kubectl"], () => {
   test.each(["cluster", "namespace"])(
     "reads every type with the values that doctor prints in mode %s",
     async (mode) => {
-      await shop.install(CHART, `--set=mode=${mode}`);
+      await shop.install(CHART, `--set=mode=${mode},monitoring.enabled=false`);
       const scope = mode === "namespace" ? ["--namespace=shop"] : [];
       const args = ["doctor", ...scope, `--kubeconfig=${await shop.kubeconfigOf("stalewatch")}`];
       const { code, stdout } = await stalewatch(...args);
