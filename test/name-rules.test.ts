@@ -117,6 +117,7 @@ const RULES: readonly NameRule[] = [
     ["CompletedWithErrors", "CompletedWithoutErrors"],
     ["NotRetryable", "NotDegraded"],
     ["Failed", "Failover"]],
+  [meanings.proseOf, (text) => meanings.mentionsError(meanings.proseOf(text)), ["2 failed", "0 failed"], ["an error occurred", "error-pages is starting"]],
   [meanings.isErrorType, meanings.isErrorType, ["ReconcileError", "ErrorBudgetMet"]],
   [meanings.saysAbsent, meanings.saysAbsent, ["MonitorNotFound", "LookupFailedNotFound"]],
   [meanings.saysOff, meanings.saysOff, ["NotConfigured", "Configured"], ["Stopped", "StoppedWithError"]],

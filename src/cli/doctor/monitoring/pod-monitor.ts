@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import type { DeepReadonly, KubeObject } from "../../../library/kube/index.ts";
 import type { TitledReader } from "../../../sidecar/index.ts";
 
-interface Container {
+interface OperatorContainer {
   readonly name: string;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
@@ -13,7 +13,7 @@ interface Container {
 export interface OperatorWorkload extends KubeObject {
   readonly spec?: {
     readonly selector?: object;
-    readonly template?: { readonly spec?: { readonly containers?: readonly Container[] } };
+    readonly template?: { readonly spec?: { readonly containers?: readonly OperatorContainer[] } };
   };
 }
 
@@ -36,7 +36,12 @@ export function metricsPortOf({ spec }: DeepReadonly<OperatorWorkload>): Metrics
 }
 
 /** Returns the port in controller-runtime's flag, or else one that is named for metrics. */
-function findPort({ name: container, command = [], args = [], ports = [] }: Container): MetricsPort | undefined {
+function findPort({
+  name: container,
+  command = [],
+  args = [],
+  ports = [],
+}: OperatorContainer): MetricsPort | undefined {
   const flags = [...command, ...args].join(" ");
   const named = ports.find(({ name = "" }) => PORT_NAME.test(name));
   const number = Number(BIND_FLAG.exec(flags)?.[1]) || named?.containerPort;
