@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The TypeScript library exports the objects and their duration without "estimated", because it knows its resyncs. Here they are
-// inferred from the objects that the controller has reconciled.
+// The TypeScript library exports the objects and their duration without "estimated", because it knows its resyncs.
+// Here they are inferred from the objects that the controller has reconciled.
 var (
 	estimatedObjects = prometheus.NewDesc("stalewatch_sync_period_estimated_objects",
 		"Number of cached objects that the controller has reconciled, and so expects from a resync.",
