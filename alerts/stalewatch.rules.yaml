@@ -665,25 +665,20 @@ groups:
             or last_over_time(instance:stalewatch_internal_expected:timestamp[1d])
           )
       # The operator processes that should be running: those that are still a target, and the last one of a
-      # workload whose new pods have never worked. If the labels show no workload, a program's id comes from the
-      # name that it exports, but a dead target is named after its job. So the last branch expects every program
-      # of such a job while all targets are down.
+      # workload whose new pods have never worked. A dead target exports no name, so the last branch has to guess:
+      # for an hour, it expects a named program that has vanished while its job has a new target that is down.
       - record: instance:stalewatch_internal_expected:timestamp
         expr: |-
           instance:stalewatch_internal_known:timestamp
             and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
           or instance:stalewatch_internal_known:timestamp
-            and on (cluster, namespace, job, instance, pod) up == 0
-          or instance:stalewatch_internal_known:timestamp
-            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-            and on (cluster, namespace, job, instance) up
+            and on (cluster, namespace, job, instance, pod) (up == 0 or up and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group)
           or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
             and on (cluster, job, program_id) instance:stalewatch_internal_program:info
             unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
-          or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp) and on (cluster, namespace, job) (
-            label_join(max by (cluster, namespace, job) (up) == 0, "program_id", "/", "namespace", "job")
-            and on (cluster, job, program_id) instance:stalewatch_internal_program:info{service=""}
-          )
+          or instance:stalewatch_internal_known:timestamp{exported!=""} > time() - 3600
+            and on (cluster, namespace, job, service) (up == 0 unless up offset 1h)
+            unless on (cluster, namespace, job, program) instance:stalewatch_internal_operator:timestamp
       # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
       # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
       - record: instance:stalewatch_internal_health:score
@@ -806,8 +801,8 @@ groups:
             + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0)
           or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
       # The objects that are waiting in each queue, except in a standby, which may fill its queue without draining
-      # it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica
-      # has.
+      # it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another of the
+      # same name has.
       - record: queue:stalewatch_internal_depth:sum
         expr: |-
           max by (cluster, namespace, job, instance, name, controller) (
@@ -817,10 +812,10 @@ groups:
           unless on (cluster, namespace, job, instance)
             max by (cluster, namespace, job, instance) (last_over_time(leader_election_master_status[5m])) == 0
           unless on (cluster, namespace, job, instance, name) (
-            last_over_time(queue:workqueue_finished:total[5m])
-              * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info == 0
-            and on (cluster, program_id, name) last_over_time(queue:workqueue_finished:total[5m])
-              * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info > 0
+            queue:workqueue_finished:total
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info == 0
+            and on (cluster, program, program_id, name) queue:workqueue_finished:total
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
           )
       # The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts
       # once it has finished something, because some never get a worker.
@@ -897,7 +892,7 @@ groups:
       - record: controller:stalewatch_internal_deep:sum
         expr: |-
           sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
-          unless on (cluster, program_id, controller) controller:stalewatch_internal_idle:max
+          unless on (cluster, program, program_id, controller) controller:stalewatch_internal_idle:max
       # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
       # been above the threshold for more than half of the last 2 hours. A queue that already holds most objects
       # ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to
@@ -939,7 +934,8 @@ groups:
           )
             * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
       # 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have
-      # stopped.
+      # stopped. The next alert ignores steady errors that have stopped for the first time, so that it ends soon
+      # after a repair.
       - record: controller:stalewatch_internal_failing:bool
         expr: |-
           increase(controller_runtime_reconcile_total{result="error"}[3m]) > bool (increase(controller_runtime_reconcile_total{result="error"}[15m]) > 0) / 20
@@ -1027,34 +1023,23 @@ groups:
           or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
           or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-      # than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed
-      # scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go
-      # silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,
-      # the state must last for several minutes (the last branch of the expression).
+      # than the threshold. The library decides what is stalled. If its reason often clears on its own, as after
+      # an API server restart, the state must first last for several minutes, in a process that Prometheus already
+      # knew 4 minutes ago.
       - alert: StalewatchWatchStalled
         expr: |-
           max by (cluster, namespace, job, program, program_id) (
             (
               (
-                (
-                  stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
-                  or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
-                    and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
-                ) and ignoring (reason)
-                  (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
-                or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
-                or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
-                  and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
-                or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
-                  and increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[5m]) > 0
-                  and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-              ) unless on (cluster, namespace, job, instance, resource)
+                last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
+                or last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s]) == 1
+              ) unless on (cluster, namespace, job, instance, resource) (
                 last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
-              or (
-                min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
-                or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
-              ) and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
-                and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
+                unless on (cluster, namespace, job, instance, resource) (
+                  (min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1 or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1)
+                  and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
+                )
+              )
             )
               * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
@@ -1226,7 +1211,7 @@ groups:
               controller:stalewatch_internal_skipped:ratio3m > 0.55
                 and controller:stalewatch_internal_skipped:ratio15m
               or controller:stalewatch_internal_skipped:ratio15m > 0.55
-                and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                and controller:stalewatch_internal_skipped:ratio15m offset 14m > 0.55
                 unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
             )
               * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
@@ -1270,7 +1255,7 @@ groups:
           or (histogram_quantile(0.5, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
             and sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
       # Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The
-      # second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a
+      # second half of the expression catches intermittent waits. It takes 9 minutes longer to fire, so that a
       # single spike doesn't count.
       - alert: StalewatchStaleReads
         expr: |-
@@ -1278,7 +1263,7 @@ groups:
             (
               instance:stalewatch_internal_read_wait:mean4m > 0.25
               or instance:stalewatch_internal_read_wait:mean15m > 0.25
-                and count_over_time((instance:stalewatch_internal_read_wait:mean15m > 0.25)[10m:1m]) >= 10
+                and instance:stalewatch_internal_read_wait:mean15m offset 9m > 0.25
                 unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
             )
               * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info

@@ -138,22 +138,18 @@ topk by (${INSTANCE}) (1,
   or last_over_time(${EXPECTED}[1d])
 )`,
     [EXPECTED]: `# The operator processes that should be running: those that are still a target, and the last one of a workload
-# whose new pods have never worked. If the labels show no workload, a program's id comes from the name that it exports, but
-# a dead target is named after its job. So the last branch expects every program of such a job while all targets are down.
+# whose new pods have never worked. A dead target exports no name, so the last branch has to guess: for an hour, it expects
+# a named program that has vanished while its job has a new target that is down.
 ${KNOWN}
   and on (${INSTANCE}, program_id) ${NAMES}
 or ${KNOWN}
-  and on (${INSTANCE}, pod) up == 0
-or ${KNOWN}
-  and on (${INSTANCE}) ${CRASHING}
-  and on (${INSTANCE}) up
+  and on (${INSTANCE}, pod) (up == 0 or up and on (${INSTANCE}) ${CRASHING})
 or topk by (${WORKLOAD}) (1, ${KNOWN})
   and on (${WORKLOAD}) ${NAMES}
   unless on (${WORKLOAD}) ${OPERATORS}
-or topk by (${WORKLOAD}) (1, ${KNOWN}) and on (${JOB}) (
-  label_join(max by (${JOB}) (up) == 0, "program_id", "/", "namespace", "job")
-  and on (${WORKLOAD}) ${NAMES}{service=""}
-)`,
+or ${KNOWN}{exported!=""} > time() - 3600
+  and on (${JOB}, service) (up == 0 unless up offset 1h)
+  unless on (${JOB}, program) ${OPERATORS}`,
   },
   alerts: [controllerDown, controllerRestarting, controllerGone],
 };

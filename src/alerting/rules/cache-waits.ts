@@ -41,13 +41,13 @@ function skippedShare(range: string, minimum: number): string {
 }
 
 /**
- * Selects the long-range series that were above the threshold in each of the last `minutes`. It leaves a steady wait to
+ * Selects the long-range series that were already above the threshold `minutes` ago. It leaves a steady wait to
  * the short range, which fires within 8 minutes and resolves sooner after a fix. With a custom `for`, we can't count on
  * that, so nothing is left out.
  */
 function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }: Overrides): string {
   const lasting = `${usual} > $threshold
-  and count_over_time((${usual} > $threshold)[${minutes}m:1m]) >= ${minutes}`;
+  and ${usual} offset ${minutes}m > $threshold`;
   if (hasOwnFor) return lasting;
   return `${lasting}
   unless max_over_time(count_over_time((${recent} > $threshold)[450s:1m])[15m:1m]) >= 8`;
@@ -68,7 +68,7 @@ function skippingControllers(overrides: Overrides = {}): string {
   const frequent = promql`(
   ${RECENT_SHARE} > $threshold
     and ${USUAL_SHARE}
-  or ${recurring(USUAL_SHARE, RECENT_SHARE, 15, overrides)}
+  or ${recurring(USUAL_SHARE, RECENT_SHARE, 14, overrides)}
 )`;
   return promql`round(max by (${CONTROLLER}) (
   ${withProgram(late)}
@@ -118,7 +118,7 @@ function nativeReadWait(quantile: number, range: string): string {
 function waitingReads(overrides: Overrides = {}): string {
   const waits = promql`(
   ${RECENT_READ_WAIT} > $threshold
-  or ${recurring(USUAL_READ_WAIT, RECENT_READ_WAIT, 10, overrides)}
+  or ${recurring(USUAL_READ_WAIT, RECENT_READ_WAIT, 9, overrides)}
 )`;
   return perProgram("max", waits);
 }
@@ -145,7 +145,7 @@ ${orNative(
   for: "7m",
   heldBy: [API_SERVER_FAULT],
   when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
-  why: "The second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a single spike doesn't count.",
+  why: "The second half of the expression catches intermittent waits. It takes 9 minutes longer to fire, so that a single spike doesn't count.",
   summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,
   description:
     "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",

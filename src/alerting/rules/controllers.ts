@@ -5,15 +5,7 @@ import { API_SERVER_FAULT } from "./api-server-faults.ts";
 import { KNOWN_CAUSE } from "./controller-findings.ts";
 import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import {
-  CONTROLLER,
-  ofAlerted,
-  perProgram,
-  PROGRAM_NAME,
-  SAME_CONTROLLER,
-  withProgram,
-  withProgramId,
-} from "./identity.ts";
+import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, SAME_CONTROLLER, withProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 /** Names the controller in a summary. It says a name once if the program has the same, as is usual with only one controller. */
@@ -90,7 +82,7 @@ and ignoring (controller) (
     [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
 # stopped controller doesn't count, or that alert would follow its repair.
 sum by (${CONTROLLER}) (${DEPTH}) > $threshold
-unless on (cluster, program_id, controller) ${IDLE}`,
+unless on (cluster, program, program_id, controller) ${IDLE}`,
   },
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10
@@ -133,6 +125,7 @@ ${withProgram(`max by (${IN_PROCESS}, result) (
     unless ignoring (result) increase(stalewatch_reconciles_total[15m])
 )`)} > 0`,
     [FAILING]: `# 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have stopped.
+# The next alert ignores steady errors that have stopped for the first time, so that it ends soon after a repair.
 increase(${ERRORS}[3m]) > bool (increase(${ERRORS}[15m]) > 0) / 20`,
   },
   expr: `(sum by (${CONTROLLER}) (clamp_min(
@@ -176,15 +169,15 @@ ${orNative(
   `histogram_quantile(1, ${WORK}) < bool 0`,
 )}`,
     [DEPTH]: promql`# The objects that are waiting in each queue, except in a standby, which may fill its queue without draining it.
-# A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica has.
+# A standby is a replica that doesn't hold the lease, or that has finished nothing while another of the same name has.
 ${withProgram(`max by (${QUEUE}, controller) (
   ${queueAsController(`sum without (priority) (${last("workqueue_depth")})`)}
 )`)} > 0
 unless on (${INSTANCE})
   max by (${INSTANCE}) (${last(LEADER)}) == 0
 unless on (${QUEUE}) (
-  ${withProgramId(last(FINISHED))} == 0
-  and on (cluster, program_id, name) ${withProgramId(last(FINISHED))} > 0
+  ${withProgram(FINISHED)} == 0
+  and on (cluster, program, program_id, name) ${withProgram(FINISHED)} > 0
 )`,
   },
   alerts: [controllerStopped, workerHung, queueNotDraining, reconcileErrors],

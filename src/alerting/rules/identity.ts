@@ -34,11 +34,6 @@ export function withProgram(operand: string): string {
   return `${operand}\n  * on (${INSTANCE}) group_left (program, program_id) ${NAMES}`;
 }
 
-/** Like `withProgram`, for a match that only needs `program_id`. */
-export function withProgramId(operand: string): string {
-  return `${operand}\n  * on (${INSTANCE}) group_left (program_id) ${NAMES}`;
-}
-
 /** Aggregates an operand over the processes of each program. `labels` are kept too. */
 export function perProgram(operator: "sum" | "max" | "group", operand: string, ...labels: readonly string[]): string {
   return promql`${operator} by (${[ABOUT_PROGRAM, ...labels].join(", ")}) (\n  ${withProgram(operand)}\n)`;

@@ -26,7 +26,6 @@ const STALLED: string = `${OWN_STATE}{state="stalled"}`;
 const NEVER_SYNCED: string = `${OWN_STATE}{state="never_synced"}`;
 const BROKEN: string = `${OWN_STATE}{state=~"stalled|never_synced"}`;
 const LAGGING: string = `${OWN_STATE}{state="lagging"}`;
-const SILENT_WATCHES = 'stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}';
 
 /**
  * Reasons that often clear on their own: an API server restart, with or without a proxy in front, and a slow first
@@ -38,40 +37,30 @@ const TRANSIENT = "unreachable|server_error|listing";
  * Honors a raised threshold: the user accepts a write that has been missing for up to that long, even if the library
  * already calls the cache stalled because of it.
  */
-function unlessExcused(threshold: number, missingSeconds: number): string {
+function unlessExcused(threshold: number): string {
   if (threshold <= STALLED_SECONDS) return "";
   return `
     unless on (${CACHE}) (
-      ${last(MISSING_WRITE)} > ${missingSeconds} <= $threshold
+      ${last(MISSING_WRITE)} > 0 <= $threshold
       unless on (${CACHE}) ${last(`${STALE_INFO}{reason!="silent"}`)}
+      unless on (${CACHE}) (${last(MISSING_WRITE)} <= ${STALLED_SECONDS} and on (${CACHE}) min_over_time(${STALLED}[510s]) == 1)
     )`;
 }
 
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
   // With the default `for`, this outlasts an API server restart.
   const range = hasOwnFor ? "270s" : "510s";
-  // This resolves the alert soon after a fix. We omit it with a custom `for`, which it could keep restarting.
-  const stillSilent = hasOwnFor ? "" : `\n      and increase(${SILENT_WATCHES}[5m]) > 0`;
   const signs = `(
   (
-    (
-      ${BROKEN} == 1
-      or min_over_time(${BROKEN}[3m]) == 1
-        and ${recent(BROKEN)}
-    ) and ignoring (reason)
-      (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)${unlessExcused(threshold, 0)}
-    or ${last(LONGEST_WAIT)} > $threshold
-    or ${last(MISSING_WRITE)} > $threshold
-      and ignoring (state) ${last(STALLED)} == 1
-    or 0 * (increase(${SILENT_WATCHES}[15m]) > 2.5)${stillSilent}
-      and on (${CACHE}) ${last(LONGEST_WAIT)}
-  ) unless on (${CACHE})
+    ${last(LONGEST_WAIT)} > $threshold
+    or ${recent(BROKEN)} == 1${unlessExcused(threshold)}
+  ) unless on (${CACHE}) (
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
-  or (
-    min_over_time(${STALLED}[${range}]) == 1${unlessExcused(threshold, STALLED_SECONDS)}
-    or min_over_time(${NEVER_SYNCED}[270s]) == 1
-  ) and ${recent(BROKEN)}
-    and last_over_time(${BROKEN}[15m] offset 4m)
+    unless on (${CACHE}) (
+      (min_over_time(${STALLED}[${range}]) == 1 or min_over_time(${NEVER_SYNCED}[270s]) == 1)
+      and last_over_time(${BROKEN}[15m] offset 4m)
+    )
+  )
 )`;
   return perProgram("max", signs);
 }
@@ -115,7 +104,7 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   for: "1m",
   heldBy: [CLUSTER_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "To keep a brief stall from paging, each sample counts for just 57 s, and missed scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own, the state must last for several minutes (the last branch of the expression).",
+  why: "The library decides what is stalled. If its reason often clears on its own, as after an API server restart, the state must first last for several minutes, in a process that Prometheus already knew 4 minutes ago.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,

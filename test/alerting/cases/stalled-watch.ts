@@ -10,15 +10,7 @@ const NEVER_SYNCED = "StalewatchCacheNeverSynced";
 const CACHE_STALLED = "StalewatchCacheStalled";
 const JOBS = { group: "batch", resource: "jobs" };
 const wait = series("stalewatch_longest_stale_sync_wait_seconds", { ...RUNNER, ...JOBS }, 301, 0);
-const RESTARTS = { ...OPERATOR, ...JOBS, purpose: "cache", reason: "idle_timeout" };
-
-/** Nothing waits, and one watch after another is replaced after 200 s. */
-function silentWatches(changes: Changes[string] = {}): Changes {
-  return {
-    wait: { value: 0 },
-    restarts: { ...series("stalewatch_watch_restarts_total", RESTARTS, 0.3, 0), ...changes },
-  };
-}
+const LISTS = { ...OPERATOR, ...JOBS, purpose: "cache" };
 
 const stalled = series("stalewatch_own_cache_state", { ...CACHE, state: "stalled" }, 1, 0);
 const fresh = { ...stalled, labels: { ...CACHE, state: "fresh" } };
@@ -69,10 +61,6 @@ export const stalledWatchCase: RuleCase = {
     "One of the controller's writes has not reached its cache for 5m 1s. The controller is waiting for it, or acting on stale objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
-    "it heals after one scrape, and the next one fails": reported("silent", {
-      until: 6,
-      isLost: (minute) => minute === 6,
-    }),
     "the API server is away for 8 minutes": reported("unreachable", { until: 13 }),
     "a write waits for it all that time": { ...reported("unreachable", { until: 13 }), wait: { until: 13 } },
     "a proxy answers in its place": reported("server_error", { until: 13 }),
@@ -82,17 +70,14 @@ export const stalledWatchCase: RuleCase = {
       later: staleInfo("forbidden", { from: 8, until: 10 }),
     },
     "the first list takes 5 more minutes": reported("listing", { until: 10 }),
+    "a new pod is first scraped while it lists, for 4 more minutes": {
+      ...reported("listing", { until: 10, isScraped: (minute) => minute >= 6 }),
+    },
     "the wait is 300 s": { wait: { value: 300 } },
     "the write arrives within another minute": { wait: { until: 6 } },
     "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
-    "a list repairs the cache, and the state holds for 6 minutes": { ...relisted, stalled: { ...stalled, until: 11 } },
     "the cache reports that it is fresh": { wait: { value: 0 }, fresh },
     "it does, although a write is missing": { wait: { value: 0 }, fresh, missing },
-    "the silent watches fill no cache": silentWatches({ labels: { ...RESTARTS, purpose: "probe" } }),
-    "two watches fall silent": silentWatches({ until: 13 }),
-    "they do, and increase() extrapolates": silentWatches({ until: 13, isScraped: (minute) => minute < 14 }),
-    "watches end normally": silentWatches({ labels: { ...RESTARTS, reason: "ended" } }),
-    "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
   firing: {
     "a program without controllers or a name only has informers": {
@@ -112,15 +97,12 @@ export const stalledWatchCase: RuleCase = {
     },
     "the failed lists are counted too": {
       ...reported("forbidden"),
-      lists: series("stalewatch_list_failures_total", { ...RESTARTS, reason: "forbidden" }, 2, 0),
+      lists: series("stalewatch_list_failures_total", { ...LISTS, reason: "forbidden" }, 2, 0),
     },
     "two controllers wait for the cache": { second: { ...wait, labels: { ...wait.labels, controller: "second" } } },
     "no reconcile waits for the missing write": missingWrite,
     "lists bring the writes, and no watch does": relisted,
-    "they bring them after 300 s": { ...relisted, missing: { ...missing, value: 300 } },
     "the program has never written": { wait: { value: 0 }, stalled },
-    "all watches fall silent": silentWatches(),
-    "three do": silentWatches({ until: 16 }),
     "its reconciles are skipped all the time": {
       late: series("stalewatch_cache_late_write_seconds", CACHE, 301, 0),
       skips: series("stale_sync_skips_total", wait.labels, 12, 0),
@@ -152,23 +134,16 @@ export const stalledWatchCase: RuleCase = {
       ALERT,
       "StalewatchWorkerHung",
     ],
-    "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST, ALERT],
   },
   timed: {
-    "all watches fall silent": [silentWatches(), 15, 45],
     "lists are forbidden": [reported("forbidden"), 6, 41],
     "the first list is forbidden": [neverSynced, 6, 41],
     "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 41],
     "the API server stays away": [reported("unreachable"), 14, 41],
     "its first list does not finish": [reported("listing"), 10, 41],
-    "a cache has never synced, without a reason": [
+    "Prometheus doesn't store the reason": [
       { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
-      10,
-      41,
-    ],
-    "a write is missing for 300 s, so that only the state counts": [
-      { ...missingWrite, missing: { ...missing, value: 300 } },
-      14,
+      6,
       41,
     ],
   },

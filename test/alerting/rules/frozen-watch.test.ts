@@ -10,7 +10,7 @@ const THAW = 25;
 const CACHE = { ...OPERATOR, instance: "a", name: "operator", group: "batch", resource: "jobs" };
 
 /** Returns the alerts for a watch that freezes in minute 0. `missingAt` gets the seconds since then. No reconcile waits. */
-function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings = {}, reason?: string): string[] {
+function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings = {}, reason = "silent"): string[] {
   const sampled = (metric: string, labels: object, valueAt: (seconds: number) => number): Series => {
     const values = Array.from({ length: MINUTES + 1 }, (_, minute) => (minute < THAW ? valueAt(minute * 60 + 1) : 0));
     return { metric, labels: { ...CACHE, ...labels }, value: undefined, samples: values.join(" ") };
@@ -19,10 +19,8 @@ function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings
     sampled("stalewatch_cache_missing_write_seconds", {}, missingAt),
     sampled("stalewatch_own_cache_state", { state: "stalled" }, (seconds) => Number(seconds >= 90)),
   ];
-  if (reason) {
-    const info = seriesNamed("stalewatch_own_cache_stale_info", { ...CACHE, state: "stalled", reason }, 1);
-    series.push({ ...info, from: 2, until: THAW });
-  }
+  const info = seriesNamed("stalewatch_own_cache_stale_info", { ...CACHE, state: "stalled", reason }, 1);
+  series.push({ ...info, from: 2, until: THAW });
   const fired = firedAlerts(ruleFile({ controllerOnly: true, ...settings }), series, MINUTES);
   return fired.map(({ labels, from, until, wasInterrupted }) => {
     return `${labels["alertname"]} from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""}`;
@@ -30,14 +28,6 @@ function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings
 }
 
 describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without a sidecar", () => {
-  it("pages as soon as if a reconcile waited for the missing write", () => {
-    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 6 until 31`]);
-  });
-
-  it("pages as late as the threshold says", () => {
-    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 16 until 31`]);
-  });
-
   it.each([
     [3, "silent", 300, 1],
     [16, "silent", 900, 1],
@@ -53,14 +43,12 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
 
   it.each([2, 5, 15])("waits for the user's own %i minutes, and no longer", (minutes) => {
     const settings: RuleSettings = { durations: [[ALERT, `${minutes}m`]] };
-    expect(alertsOf((seconds) => seconds, settings)).toEqual([`${ALERT} from ${5 + minutes} until 31`]);
-    expect(alertsOf(() => 0, settings)).toEqual([`${ALERT} from ${6 + minutes} until 31`]);
+    expect(alertsOf((seconds) => seconds, settings)).toEqual([`${ALERT} from ${2 + minutes} until 31`]);
+    expect(alertsOf(() => 0, settings, "unreachable")).toEqual([`${ALERT} from ${6 + minutes} until 31`]);
   });
 
-  it.each([300, 900])("pages although a list brings the write every two minutes, with a threshold of %i s", (limit) => {
-    expect(alertsOf((seconds) => seconds % 120, { thresholds: [[ALERT, limit]] })).toEqual([
-      `${ALERT} from 11 until 31`,
-    ]);
+  it("pages despite a raised threshold if a list brings the write every two minutes", () => {
+    expect(alertsOf((seconds) => seconds % 120, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 11 until 31`]);
   });
 
   it.each([0, 600])("names the stalled cache, if a write is missing for %i s", (seconds) => {

@@ -62,6 +62,7 @@ function pod(
 function shard(index: number, stopsAt: number = Infinity): Series[] {
   const name = `helm-${index}`;
   const work = [
+    { ...series("workqueue_work_duration_seconds_count", { name: "runner" }, 0, 9), from: stopsAt },
     series("workqueue_depth", { name: "runner" }, 1, 1),
     { ...series("controller_runtime_reconcile_total", { controller: "runner" }, 0, 9), from: stopsAt },
   ];
@@ -108,6 +109,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...a
   ],
   "two working shards with names of their own": [[shard(0), shard(1)]],
   "one of them that has stopped": [[shard(0, 5), shard(1)], "ControllerStopped shard-0 ops/helm"],
+  "one of them that has never reconciled": [[shard(0, 0), shard(1)], "ControllerStopped shard-0 ops/helm"],
   "a dead neighbor that is no controller": [[pod(HELM), pod(SOURCE, DIES).slice(0, 1)]],
   "two Services in one job": [
     [pod(HELM, { ...DIES, labels: byService("charts") }), pod(SOURCE, { labels: byService("sources") })],
@@ -155,18 +157,6 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...a
   "a working rollout without a pod label": [
     [pod(HELM, { until: 10, ...NAMED_ONLY }), pod(NEW_HELM, { from: 12, ...NAMED_ONLY })],
   ],
-  "a removal without a pod label, beside a running and a dead target": [
-    [
-      pod(HELM, { until: 10, ...NAMED_ONLY }),
-      pod(SOURCE, NAMED_ONLY).slice(0, 1),
-      pod("web", { ...DIES, ...NAMED_ONLY }).slice(0, 1),
-    ],
-    "ControllerGone charts ops/charts",
-  ],
-  "a removal beside a dead target of another workload": [
-    [pod(HELM, { until: 10, exports: "charts" }), pod(SOURCE, DIES).slice(0, 1)],
-    "ControllerGone charts ops/helm",
-  ],
   "such a rollout while the previous pod still works": [[pod(HELM), pod(NEW_HELM, NEVER_UP)]],
   "a rollout that renames the workload, and never responds": [
     [pod("helm-4-b7tlm", { until: 10 }), pod("helm-5-zq8wn", NEVER_UP)],
@@ -210,6 +200,9 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
   const cases = Object.entries(CASES).map(([name, [pods, ...expected]], index) => {
     return { name, index, expected, series: [sidecar, ...pods.flat()] };
   });
+  const availability = ruleFile({ controllerOnly: true }).groups.filter(({ name }) =>
+    /programs|availability/.test(name),
+  );
   let fired: FiredAlert[][];
 
   beforeAll(() => {
@@ -222,19 +215,85 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
 
   it("last for as long as its target is down", { timeout: 120_000 }, () => {
     const minutes = 26 * 60;
-    const { groups } = ruleFile({ controllerOnly: true });
-    const needed = groups.filter(({ name }) => /programs|availability/.test(name));
     const withoutPod = { pod: "", namespace: "static" };
     const pods = [
       pod(HELM, { ...DIES, exports: "charts" }),
       pod(HELM, { ...DIES, exports: "charts", labels: withoutPod }),
       pod(SOURCE, { exports: "sources", labels: withoutPod }),
     ];
-    const alerts = firedAlerts({ groups: needed }, pods.flat(), minutes, 30);
+    const alerts = firedAlerts({ groups: availability }, pods.flat(), minutes, 30);
     expect(alerts.map((alert) => describeAlert(alert, minutes)).toSorted()).toEqual([
       "ControllerDown charts ops/helm",
       "ControllerDown charts static/charts",
     ]);
+  });
+
+  describe("after a change in minute 70", () => {
+    const minutes = 220;
+    const [OLD, NEW, DEAD] = [{ until: 70 }, { from: 70 }, { from: 70, diesAt: 0 }];
+    const SECOND_PORT = { exports: "repos", labels: { instance: "old:2" } };
+    const target = (name: string, life: Life): Series[] => pod(name, life).slice(0, 1);
+    const GONE = "ControllerGone charts 80-136";
+    const changes: Readonly<Record<string, readonly [series: readonly Series[][], ...alerts: string[]]>> = {
+      "a rollout after which one of a pod's two programs never responds": [
+        [
+          pod(HELM, { ...OLD, exports: "charts" }),
+          pod(HELM, { ...OLD, ...SECOND_PORT }),
+          pod(NEW_HELM, { ...DEAD, exports: "charts" }),
+          pod(NEW_HELM, { ...NEW, ...SECOND_PORT, labels: { instance: "new:2" } }),
+        ],
+        "ControllerDown charts 82-135",
+      ],
+      "a rollout that adds a name, in a pod with a port that never responds": [
+        [
+          pod(HELM, OLD),
+          pod(NEW_HELM, { ...NEW, exports: "charts" }),
+          target(NEW_HELM, { ...DEAD, labels: { instance: "new:2" } }),
+        ],
+      ],
+      "a rollout that renames the workload, in such a pod": [
+        [
+          pod(HELM, { ...OLD, exports: "charts" }),
+          pod("charts-0", { ...NEW, exports: "charts" }),
+          target("charts-0", { ...DEAD, labels: { instance: "new:2" } }),
+        ],
+      ],
+      "a rollout without a pod label that never responds, beside a running target": [
+        [pod(HELM, { ...OLD, ...NAMED_ONLY }), pod(NEW_HELM, { ...DEAD, ...NAMED_ONLY }), target(SOURCE, NAMED_ONLY)],
+        "ControllerDown charts 82-135",
+        "ControllerGone charts 139-195",
+      ],
+      "a removal without a pod label, beside a dead target": [
+        [pod(HELM, { ...OLD, ...NAMED_ONLY }), target("web", { diesAt: 0, ...NAMED_ONLY })],
+        GONE,
+      ],
+      "a removal beside a dead target of another workload": [
+        [pod(HELM, { ...OLD, exports: "charts" }), target(SOURCE, DIES)],
+        GONE,
+      ],
+      "a removal while another Service gets a dead target": [
+        [
+          pod(HELM, { ...OLD, exports: "charts", labels: byService("charts") }),
+          target(SOURCE, { ...DEAD, labels: byService("sources") }),
+        ],
+        GONE,
+      ],
+    };
+    const all = Object.entries(changes).map(([name, [pods, ...expected]], index) => {
+      return { name, index, expected, series: pods.flat() };
+    });
+    let alerts: FiredAlert[][];
+
+    beforeAll(() => {
+      alerts = firedIn(all, { groups: availability }, minutes);
+    }, 120_000);
+
+    it.each(all)("with $name", ({ index, expected }) => {
+      const periods = alerts[index].map(({ labels: { alertname = "", program }, from, until }) => {
+        return `${alertname.replace("Stalewatch", "")} ${program} ${from}-${until}`;
+      });
+      expect(periods.toSorted()).toEqual(expected);
+    });
   });
 
   it("let the page about a dead program lead with the cause that the sidecar knows", () => {

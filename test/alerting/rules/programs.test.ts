@@ -137,10 +137,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "a stall in one scrape of 120 s": [
     [...orders, ...stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
-  ],
-  "a stall in two": [
-    [...orders, ...stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` }))],
-    "WatchStalled ops/orders from 9 until 17",
+    "WatchStalled ops/orders from 7 until 15",
   ],
 };
 

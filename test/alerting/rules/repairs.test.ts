@@ -24,10 +24,9 @@ const LASTING_FORMS: Readonly<Record<string, Changes>> = {
   StalewatchWatchFailing: withLabelsOfPods(stallBeforeRepair()),
 };
 
-/** Leaves out the reason for the stall, so that it raises no page besides the cause under test. */
+/** The stall is too short to raise a page besides the cause under test. */
 function stallBeforeRepair(): Record<string, Series> {
-  const all = Object.entries(staleCache("unreachable", { isBreak: (minute) => minute < REPAIR - 4 }));
-  return Object.fromEntries(all.filter(([name]) => name !== "info"));
+  return staleCache("unreachable", { isBreak: (minute) => minute < REPAIR - 4 });
 }
 
 function withLabelsOfPods(all: Readonly<Record<string, Series>>): Changes {
