@@ -19,6 +19,8 @@ const OUTAGE: ReadonlySet<FailureReason> = new Set([
 const RECHECK_MS = 5_000;
 /** Once one type has recovered, we wait this long for the others to retry before we log that they're still failing. */
 const MAX_RECOVERY_MS = 120_000;
+/** The watches notice one outage within this time, because a quiet one only finds out when it's renewed. */
+const MAX_NOTICE_MS = 120_000;
 /** A line about more resource types than this only gives their number. */
 const MAX_NAMES = 10;
 
@@ -172,11 +174,12 @@ export class WatchLog {
     for (const [kind, group] of Map.groupBy(changed, ({ failure }) => failure.kind)) {
       const [{ failure }] = group as [FailingType];
       const { reason, error, since } = failure;
-      // Some watches notice an outage later than others. But if more types fail than before, something new has happened.
+      // Some watches notice an outage later than others. But if many types fail long after a few, something new has happened.
       const known = [...this.#problems].find((other) => {
         if (other.kind !== kind) return false;
         // All requests send the same token.
-        return kind === "unauthorized" || (kind === "outage" && other.types.size > group.length);
+        if (kind === "unauthorized") return true;
+        return kind === "outage" && (since - other.since < MAX_NOTICE_MS || other.types.size > group.length);
       });
       const problem = known ?? { kind, since, types: new Set(), recovery: undefined, timer: undefined };
       this.#problems.add(problem);
