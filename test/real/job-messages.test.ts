@@ -1,7 +1,8 @@
 // What a person reads about the ten commonest Job problems. The sidecar's series go through the shipped rules and a real Alertmanager.
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
+import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -122,13 +123,33 @@ async function firingAlerts(): Promise<readonly Labels[]> {
   );
 }
 
-test("Slack and PagerDuty get the Job, the cause and the next step", async () => {
+/** Answers as much of SMTP as Alertmanager speaks, and adds each mail without its soft line breaks. */
+function receiveMail(socket: Socket, mails: string[]): void {
+  let mail: string | undefined;
+  socket.write("220 ready\r\n");
+  createInterface({ input: socket, crlfDelay: Infinity }).on("line", (line) => {
+    if (mail !== undefined && line !== ".") {
+      mail += line.endsWith("=") ? line.slice(0, -1) : `${line}\n`;
+      return;
+    }
+    if (mail !== undefined) mails.push(mail);
+    mail = line === "DATA" ? "" : undefined;
+    if (line === "QUIT") socket.end("221 bye\r\n");
+    else socket.write(line === "DATA" ? "354 go on\r\n" : "250 ok\r\n");
+  });
+}
+
+test("Slack, PagerDuty and e-mail get the Job, the cause and the next step", async () => {
   const bodies: Record<string, Json[]> = { "/slack": [], "/pagerduty": [] };
   await using server = createServer((request, response) => {
     void json(request).then((body) => response.end(bodies[request.url ?? ""]?.push(body as Json) ? "ok" : ""));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const mails: string[] = [];
+  await using smtp = createTcpServer((socket) => receiveMail(socket, mails));
+  await once(smtp.listen(0, "127.0.0.1"), "listening");
+  const smarthost = `127.0.0.1:${(smtp.address() as AddressInfo).port}`;
   const note = alertmanagerNotes.file.filter((line) => line.startsWith(" ")).join("\n");
   const [{ api_url_file: _, ...slack }] = parse(note).slack_configs;
   const { route, receivers, ...others } = alertmanagerFile();
@@ -139,6 +160,7 @@ test("Slack and PagerDuty get the Job, the cause and the next step", async () =>
       name,
       slack_configs: [{ ...slack, api_url: `${url}/slack` }],
       pagerduty_configs: [{ routing_key: "test", url: `${url}/pagerduty` }],
+      email_configs: [{ to: "oncall@example.com", from: "alerts@example.com", smarthost, require_tls: false }],
     })),
   });
   const alerts = (await firingAlerts()).map(({ summary, description, ...labels }) => ({
@@ -148,7 +170,7 @@ test("Slack and PagerDuty get the Job, the cause and the next step", async () =>
   const headers = { "content-type": "application/json" };
   await fetch(`${alertmanager.url}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
   await eventually("all messages have arrived", async () =>
-    Object.values(bodies).every(({ length }) => length >= alerts.length),
+    [...Object.values(bodies), mails].every(({ length }) => length >= alerts.length),
   );
 
   const messages = bodies["/slack"]!.map(({ attachments: [{ title, text }] }) => `${title}\n${text}`).toSorted();
@@ -156,4 +178,5 @@ test("Slack and PagerDuty get the Job, the cause and the next step", async () =>
   await expect(messages.join("")).toMatchFileSnapshot("job-messages.txt");
   const details = JSON.stringify(bodies["/pagerduty"]!.map(({ payload }) => payload.custom_details));
   expect(details).toMatch(/summary = Job hook\/api-migrate-42 has failed: .*exited with code 2/);
+  expect(mails.join("")).toMatch(/summary =3D Job hook\/api-migrate-42 has failed: .*exited with code 2/);
 });
