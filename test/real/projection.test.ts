@@ -90,6 +90,48 @@ describeReal("objects from a real API server", clusterTools, () => {
     }
   });
 
+  test("gives a Job the same input in both formats, wherever it names its subject", async () => {
+    const terms = [
+      { matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] },
+      { matchExpressions: [{ key: "zone", operator: "In", values: ["a"] }] },
+    ];
+    const container = {
+      name: "main",
+      image: "work",
+      args: ["all"],
+      env: [
+        { name: "A", valueFrom: { secretKeyRef: { name: "a", key: "url" } } },
+        { name: "B", valueFrom: { configMapKeyRef: { name: "b", key: "url" } } },
+      ],
+      envFrom: [{ secretRef: { name: "c" } }, { configMapRef: { name: "d" } }],
+      volumeMounts: [{ name: "v0", mountPath: "/data", subPath: "e" }],
+    };
+    const sources = [
+      { persistentVolumeClaim: { claimName: "f" } },
+      { configMap: { name: "g" } },
+      { secret: { secretName: "h" } },
+      { hostPath: { path: "/i" } },
+      { nfs: { server: "nfs", path: "/j" } },
+    ];
+    const pod = {
+      restartPolicy: "Never",
+      serviceAccountName: "k",
+      containers: [container],
+      initContainers: [{ ...container, name: "first", command: ["dump"] }],
+      volumes: sources.map((source, index) => ({ name: `v${index}`, ...source })),
+      affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } } },
+    };
+    const own = await access.namespace("inputs");
+    await access.raw.post(`/apis/batch/v1/namespaces/${own}/jobs`, {
+      metadata: { name: "backup" },
+      spec: { suspend: true, template: { spec: pod } },
+    });
+    const hashIn = async (wire: Wire) =>
+      ((await watched(over(cluster.transport, wire), resources.jobs, own))[`${own}/backup`] as Job).spec.inputHash;
+    expect(await hashIn("json")).toBeGreaterThan(4_096);
+    expect(await hashIn("protobuf")).toBe(await hashIn("json"));
+  });
+
   /** Comparing the formats cannot detect a field that both lose. */
   test.each(ends)("keeps all fields of a finished Job: $name", async ({ name, counts, outcomes, ...more }) => {
     for (const wire of ["protobuf", "json"] as const) {

@@ -65,20 +65,32 @@ function restoreAlerts(saved: readonly SavedAlert[], now: number): readonly Rais
 
 /** Decodes the records of runs, and throws if they are invalid. */
 export function runsIn(saved: unknown): readonly SavedRuns[] {
-  if (!Array.isArray(saved) || !saved.every(isRuns)) throw new Error("it contains an invalid record of runs");
-  return saved;
+  const records = Array.isArray(saved) ? saved.map(withKindsOfInput) : undefined;
+  if (!records?.every(isRuns)) throw new Error("it contains an invalid record of runs");
+  return records;
+}
+
+/** Older records have one list of `inputs`, in which a hash of more than 12 bits is that of a run's name. */
+function withKindsOfInput(record: unknown): unknown {
+  if (!isRecord(record) || !isListOf(record["inputs"], { input: "number" })) return record;
+  const inputResults = Object.groupBy(record["inputs"], ({ input }) => (Number(input) < 4_096 ? "input" : "nameInput"));
+  return { ...record, inputResults };
 }
 
 function isRuns(value: unknown): value is SavedRuns {
   if (!isRecord(value) || typeof value["key"] !== "string") return false;
-  const { recent, failures, lastSuccess, retriesMs, earlier, inputs = [] } = value;
+  const { recent, failures, lastSuccess, retriesMs, earlier, inputResults = {} } = value;
   return (
     [recent, failures, lastSuccess === undefined ? [] : [lastSuccess]].every((runs) => isListOf(runs, RUN)) &&
     isNumbers(retriesMs) &&
     (earlier === undefined || isShare(earlier)) &&
-    isListOf(inputs, { input: "number", firstMs: "number" }) &&
-    inputs.every(({ endsMs }) => isNumbers(endsMs))
+    isRecord(inputResults) &&
+    Object.values(inputResults).every(isInputs)
   );
+}
+
+function isInputs(value: unknown): boolean {
+  return isListOf(value, { input: "number", firstMs: "number" }) && value.every(({ endsMs }) => isNumbers(endsMs));
 }
 
 function isShare(value: unknown): boolean {

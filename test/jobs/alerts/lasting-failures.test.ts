@@ -1,5 +1,5 @@
 // Failures that a success, a deletion or a restart must not hide, each beside its healthy twin.
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
 import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
@@ -37,6 +37,8 @@ async function restart(): Promise<void> {
 interface Run {
   readonly fails: boolean;
   readonly site?: string;
+  /** The argument of an init container. */
+  readonly init?: string;
   readonly metadata?: Partial<ObjectMeta>;
   /** Minutes from its end to its deletion, and to the next run. */
   readonly deletedAfter?: number;
@@ -44,12 +46,13 @@ interface Run {
 }
 
 /** Adds a Job that has just finished, and returns whether there's an alert when the next one is due. */
-async function run({ fails, site, metadata = { generateName: "sync-" }, deletedAfter, pause = 5 }: Run) {
+async function run({ fails, site, init, metadata = { generateName: "sync-" }, deletedAfter, pause = 5 }: Run) {
   const containers = [{ name: "main", image: "work", env: site ? [{ name: "SITE", value: site }] : [] }];
+  const initContainers = init ? [{ name: "first", image: "work", args: [init] }] : [];
   const lastTransitionTime = rfc3339(cluster.clock.now());
   const job = cluster.objects.create(resources.jobs, {
     metadata,
-    spec: { template: { spec: { restartPolicy: "Never", containers } } },
+    spec: { template: { spec: { restartPolicy: "Never", containers, initContainers } } },
     status: { conditions: [{ type: fails ? "Failed" : "Complete", status: "True", lastTransitionTime }] },
   });
   await wait(deletedAfter ?? 0);
@@ -109,6 +112,9 @@ describe("frequent work", () => {
   });
 });
 
+const byCreation = (a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp);
+const unique = () => `run-${cluster.clock.now()}`;
+const uuid = (index: number) => `0f8fad5b-d9cb-469f-a165-7086772895${index % 3}e`;
 const inTurn = (index: number): Partial<Run> => ({ site: `site-${index % 3}`, pause: 10 });
 
 describe("sites that are backed up in turn", () => {
@@ -119,6 +125,42 @@ describe("sites that are backed up in turn", () => {
     ["stay quiet if each fails once", "....x...x...x..", "---------------"],
   ])("%s", async (_, results, expected) => {
     expect(await play(results, inTurn)).toBe(expected);
+  });
+
+  it.each<[string, (index: number) => Partial<Run>]>([
+    ["only the setup names it", (index) => ({ init: `site-${index % 3}` })],
+    [
+      "the setup names it, and each run has its own environment",
+      (index) => ({ init: `s${index % 3}`, site: unique() }),
+    ],
+    ["the environment names it, and each run has its own setup", (index) => ({ ...inTurn(index), init: unique() })],
+    [
+      "all runs have the same name",
+      (index) => ({ ...inTurn(index), metadata: { generateName: "daily-", labels: { "run-name": "daily" } } }),
+    ],
+    [
+      "only a UUID after the time names it",
+      (index) => ({ metadata: { name: `export-${Math.floor(cluster.clock.now() / 1_000)}-${uuid(index)}` } }),
+    ],
+  ])("alert about the one that keeps failing, until it succeeds, if %s", async (_, settings) => {
+    const results = "...x...x...x..x|..x....";
+    expect(await play(results, (index) => ({ ...settings(index), pause: 10 }))).toBe("--------------!!!!!!--");
+  });
+
+  it("keep their alert after a restart from a state with one list of inputs", async () => {
+    await play("....x..x.", inTurn);
+    await exporter.stop();
+    const file = `${stateDir}/observed-states.json`;
+    const saved = JSON.parse(readFileSync(file, "utf8"), (_, value) =>
+      value?.inputResults ? { ...value, inputResults: undefined, inputs: value.inputResults.input } : value,
+    );
+    writeFileSync(file, JSON.stringify(saved));
+    for (const { metadata } of cluster.objects.list(resources.jobs).toSorted(byCreation).slice(0, 7)) {
+      cluster.objects.delete(resources.jobs, metadata.name);
+    }
+    exporter = startExporter(cluster, [], stateDir);
+    await wait(0.1);
+    expect(await play(".x.", inTurn)).toBe("!!!");
   });
 
   it("end it when a new input succeeds, and raise it again if the old one still fails", async () => {
@@ -182,6 +224,32 @@ describe("Jobs whose last word may be random", () => {
   ])("%s", async (_, [failed, input], [succeeded, otherInput], alerts) => {
     expect(await run({ fails: true, site: input, metadata: { name: failed, labels } })).toBe(true);
     expect(await run({ fails: false, site: otherInput, metadata: { name: succeeded, labels } })).toBe(alerts);
+  });
+
+  it("are different work if only their setups differ", async () => {
+    await run({ fails: true, site: "a", init: "users", metadata: { name: "app-users", labels } });
+    expect(await run({ fails: false, site: "a", init: "roles", metadata: { name: "app-roles", labels } })).toBe(true);
+  });
+
+  const hook = (name: string, phase: string) => ({ name, labels, annotations: { "helm.sh/hook": phase } });
+
+  it.each([
+    ["are one hook with corrected arguments if their phases are equal", "pre-upgrade", false],
+    ["are different hooks if their phases and arguments differ", "post-upgrade", true],
+  ])("%s", async (_, phase, alerts) => {
+    await run({ fails: true, site: "a", metadata: hook("app-zoilw", "pre-upgrade") });
+    expect(await run({ fails: false, site: "b", metadata: hook("app-kqeua", phase) })).toBe(alerts);
+  });
+
+  it("are different hooks of one phase once the same name has failed again", async () => {
+    const names = ["app-users", "app-roles"];
+    const settings = (index: number) => ({
+      site: names[index % 2],
+      metadata: hook(names[index % 2]!, "pre-upgrade"),
+      deletedAfter: 1,
+      pause: 60,
+    });
+    expect(await play(".x.x.x..", settings)).toBe("-!-!!!!-");
   });
 
   it("don't wait because other Jobs of the chart have succeeded", async () => {

@@ -15,8 +15,13 @@ const TOOLS = [
   },
 ];
 
-export function isHook({ metadata }: DeepReadonly<Job>): boolean {
-  return TOOLS.some(({ annotation }) => metadata.annotations?.[annotation] !== undefined);
+export function isHook(job: DeepReadonly<Job>): boolean {
+  return hookPhasesOf(job) !== undefined;
+}
+
+/** Returns the annotation that makes the Job a hook, such as `pre-install,pre-upgrade`. */
+export function hookPhasesOf({ metadata }: DeepReadonly<Job>): string | undefined {
+  return TOOLS.map(({ annotation }) => metadata.annotations?.[annotation]).find((phases) => phases !== undefined);
 }
 
 const MISSING_ACCOUNT = /serviceaccount "[^"]+" not found/;

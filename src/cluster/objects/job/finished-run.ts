@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
-import { isHook } from "../causes/hooks.ts";
+import { controllerOf, type DeepReadonly, type Job, splitInputHash } from "../../../library/kube/index.ts";
+import { hookPhasesOf } from "../causes/hooks.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
 import { annotatedWorkload, workloadOf } from "./workload.ts";
 
@@ -33,10 +33,14 @@ export interface FinishedRun {
   readonly isRepeat?: boolean;
   /** Its CronJob deleted it to start the next run. It counts as failed, but only toward the share of failures. */
   readonly wasReplaced?: boolean;
-  /** The Job's `inputHash`, unless all Jobs of its workload are known to do the same work. */
+  /** Hashes of its command, setup and run name. Each may name a subject, unless all Jobs of the workload do the same work. */
   readonly input?: number;
-  /** Set if the part of its name that looks generated may be a word: its `inputHash`, or `NO_INPUT`. See `isAlike`. */
+  readonly setupInput?: number;
+  readonly nameInput?: number;
+  /** Set if the part of its name that looks generated may be a word: the hash of its command, or `NO_INPUT`. See `isAlike`. */
   readonly wordInput?: number;
+  /** The hash of a hook's phases, if it has a `wordInput`. */
+  readonly hookPhases?: number;
 }
 
 /** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
@@ -44,11 +48,6 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
   const endMs = finishedSince(job)?.sinceMs;
   const startMs = createdMs(job);
   if (endMs === undefined || Number.isNaN(startMs)) return undefined;
-  const { mayBeWord, runName } = workloadOf(job);
-  // A run with its own name has its own environment too, so only a name that recurs can show a subject.
-  const subject = runName === undefined ? job.spec.inputHash : crc32(runName);
-  // A hook's input is its version, and a rollback to an earlier one is a repair.
-  const input = isRunOfCronJob(job) || isHook(job) || annotatedWorkload(job) ? undefined : subject;
   return {
     job: job.metadata.name,
     createdMs: startMs,
@@ -56,8 +55,23 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
     hasFailed: conditionOf(job, "Failed") !== undefined,
     laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
     isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
-    ...(input !== undefined && { input }),
-    ...(mayBeWord && { wordInput: job.spec.inputHash ?? NO_INPUT }),
+    ...inputsOf(job),
+  };
+}
+
+function inputsOf(job: DeepReadonly<Job>): Partial<FinishedRun> {
+  const { mayBeWord, runName } = workloadOf(job);
+  const { command, setup } = splitInputHash(job.spec.inputHash);
+  const phases = hookPhasesOf(job);
+  const ofWord = mayBeWord && { wordInput: command ?? NO_INPUT };
+  // A hook's input is its version, and a rollback to an earlier one is a repair.
+  if (phases !== undefined) return ofWord ? { ...ofWord, hookPhases: crc32(phases) } : {};
+  if (isRunOfCronJob(job) || annotatedWorkload(job)) return {};
+  return {
+    ...ofWord,
+    ...(command !== undefined && { input: command }),
+    ...(setup !== undefined && { setupInput: setup }),
+    ...(runName !== undefined && { nameInput: crc32(runName) }),
   };
 }
 
@@ -71,9 +85,12 @@ export function toReplacedRun(job: DeepReadonly<Job>, endMs: number): FinishedRu
 /**
  * Whether two runs of one workload can be taken for the same work. `app-users` and `app-roles` may be two Jobs of a chart,
  * or one with a random suffix, so their specs decide. If the other name is clearly random, its length has to match.
+ * A hook's fix may change its spec. But all hooks of a phase run each time, so a different hook soon shows up by failing again.
  */
 export function isAlike(a: FinishedRun, b: FinishedRun): boolean {
   if (a.job === b.job || (a.wordInput === undefined && b.wordInput === undefined)) return true;
   if (a.wordInput === undefined || b.wordInput === undefined) return a.job.length === b.job.length || !a.job || !b.job;
-  return a.wordInput === b.wordInput && a.wordInput !== NO_INPUT;
+  if (a.hookPhases !== undefined && a.hookPhases === b.hookPhases) return true;
+  const hasOtherSetup = a.setupInput !== undefined && b.setupInput !== undefined && a.setupInput !== b.setupInput;
+  return a.wordInput === b.wordInput && a.wordInput !== NO_INPUT && !hasOtherSetup;
 }

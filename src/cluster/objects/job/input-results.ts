@@ -3,9 +3,27 @@
 // Three sites are backed up in turn, by Jobs that differ only in an environment variable, and the second always fails.
 // The third's success seems to make up for that, until the same input fails again. From then on, only its own success
 // counts, or that of an input that we haven't seen before, which may be the corrected Job.
+// A run has up to three kinds of input, and each kind is only compared with itself.
 import type { FinishedRun } from "./finished-run.ts";
 
-/** The inputs whose last run is the oldest are forgotten first, but a failing one only after all others. */
+/** The fields of a run that hold an input, and what to say about one that keeps failing. */
+const KINDS = [
+  ["input", "Jobs with this command, environment and node keep failing, while others succeed"],
+  ["setupInput", "Jobs with these Secrets, ConfigMaps, volumes and init containers keep failing, while others succeed"],
+  ["nameInput", "Jobs with this name keep failing, while others succeed"],
+] as const;
+
+type InputKind = (typeof KINDS)[number][0];
+
+/** Failures that go on although other runs succeed. */
+export interface LastingFailure {
+  /** Wall time in milliseconds. */
+  readonly sinceMs: number;
+  /** Such as "12 of the last 15 runs failed". */
+  readonly summary: string;
+}
+
+/** For each kind. The inputs whose last run is the oldest are forgotten first, but a failing one only after all others. */
 const MAX_INPUTS = 128;
 
 /** Enough to show how often an input runs. */
@@ -14,7 +32,7 @@ const MAX_ENDS = 4;
 /** A subject that has missed this many of its usual runs while the others go on has been removed. */
 const MISSED_RUNS = 3;
 
-/** The results of the Jobs with one `inputHash`. Times are wall time in milliseconds. */
+/** The results of the Jobs with one input. Times are wall time in milliseconds. */
 export interface InputResult {
   readonly input: number;
   /** When its first and its last runs ended, the oldest first. */
@@ -27,10 +45,20 @@ export interface InputResult {
   readonly isMasked?: boolean | undefined;
 }
 
+export type InputResults = Readonly<Partial<Record<InputKind, readonly InputResult[]>>>;
+
 /** Adds a run. Runs may come in any order, and more than once. */
-export function withInputOf(run: FinishedRun, all: readonly InputResult[]): readonly InputResult[] {
-  const { input, endMs } = run;
-  if (input === undefined) return all;
+export function withInputsOf(run: FinishedRun, all: InputResults): InputResults {
+  const results = { ...all };
+  for (const [kind] of KINDS) {
+    const input = run[kind];
+    if (input !== undefined) results[kind] = withInput(run, input, all[kind] ?? []);
+  }
+  return results;
+}
+
+function withInput(run: FinishedRun, input: number, all: readonly InputResult[]): readonly InputResult[] {
+  const { endMs } = run;
   const others = all.filter((other) => other.input !== input);
   const before = all.find((other) => other.input === input) ?? { input, firstMs: endMs, endsMs: [] };
   const endsMs = [...new Set([...before.endsMs, endMs])].sort((a, b) => a - b).slice(-MAX_ENDS);
@@ -63,9 +91,17 @@ function withMasking(result: InputResult, others: readonly InputResult[]): Input
   return others.some(masks) ? { ...result, isMasked: true } : result;
 }
 
-/** Returns since when the input of a failed run has been failing, if this is its last run and no success makes up for it. */
-export function maskedSinceMs(run: FinishedRun, all: readonly InputResult[]): number | undefined {
-  const own = all.find(({ input }) => input === run.input);
+/** Returns undefined unless this is the last run of an input that keeps failing, and no success makes up for it. */
+export function maskedFailure(run: FinishedRun, all: InputResults): LastingFailure | undefined {
+  for (const [kind, summary] of KINDS) {
+    const sinceMs = maskedSinceMs(run, run[kind], all[kind] ?? []);
+    if (sinceMs !== undefined) return { sinceMs, summary };
+  }
+  return undefined;
+}
+
+function maskedSinceMs(run: FinishedRun, input: number | undefined, all: readonly InputResult[]): number | undefined {
+  const own = all.find((other) => other.input === input);
   if (!own?.isMasked || lastEndOf(own) !== run.endMs) return undefined;
   const longestGapMs = Math.max(...own.endsMs.map((ms, index) => ms - (own.endsMs[index - 1] ?? ms)));
   const isOver = all.some((other) => {

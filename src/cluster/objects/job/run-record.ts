@@ -8,7 +8,7 @@ import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
 import { type FinishedRun, isAlike, toFinishedRun, toReplacedRun } from "./finished-run.ts";
-import { type InputResult, maskedSinceMs, withInputOf } from "./input-results.ts";
+import { type InputResults, type LastingFailure, maskedFailure, withInputsOf } from "./input-results.ts";
 import { hasFixedName } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
 
@@ -20,14 +20,6 @@ const MAX_FAILURES = 101;
 
 /** How many retry delays we keep. Failures are rare, so these are kept separately and outlive the recent runs. */
 const MAX_RETRIES = 5;
-
-/** Failures that go on although other runs succeed. */
-export interface LastingFailure {
-  /** Wall time in milliseconds. */
-  readonly sinceMs: number;
-  /** Such as "12 of the last 15 runs failed". */
-  readonly summary: string;
-}
 
 /** Failed runs in a row. Jobs that ran concurrently count as one run. */
 export interface RecordedStreak {
@@ -47,7 +39,7 @@ export interface SavedRuns {
   readonly retriesMs: readonly number[];
   /** What the runs before `recent` have shown. */
   readonly earlier?: FailureShare | undefined;
-  readonly inputs?: readonly InputResult[] | undefined;
+  readonly inputResults?: InputResults | undefined;
 }
 
 /**
@@ -67,7 +59,7 @@ export class RecordOfRuns implements SavedRuns {
   /** For each of the last streaks that a success has ended, the time from its first failure to the next result. */
   retriesMs: readonly number[] = [];
   earlier: FailureShare = NO_RUNS;
-  inputs: readonly InputResult[] = [];
+  inputResults: InputResults = {};
 
   /**
    * The last Job that we saw start, and whether it reused the name of the one before it. Cleared when a Job with that
@@ -82,7 +74,7 @@ export class RecordOfRuns implements SavedRuns {
   }
 
   /** Takes over what another process has saved, and adds the runs seen so far. A later call only adds the runs that we've missed. */
-  restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputs = [] }: SavedRuns): void {
+  restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputResults = {} }: SavedRuns): void {
     if (this.#isRestored) {
       for (const run of recent) if (run.endMs > this.earlier.untilMs && !this.#has(run)) this.#addRun(run, false);
       return;
@@ -90,7 +82,7 @@ export class RecordOfRuns implements SavedRuns {
     this.#isRestored = true;
     const own = [...this.failures, ...this.recent].sort(byEnd);
     this.earlier = earlier;
-    this.inputs = inputs;
+    this.inputResults = inputResults;
     this.recent = recent;
     this.failures = failures;
     this.lastSuccess = lastSuccess;
@@ -150,12 +142,15 @@ export class RecordOfRuns implements SavedRuns {
     const runs = [...this.recent, run].sort(byEnd);
     this.earlier = withRuns(this.earlier, runs.slice(0, -MAX_RECENT));
     this.recent = runs.slice(-MAX_RECENT);
-    this.inputs = withInputOf(run, this.inputs);
+    this.inputResults = withInputsOf(run, this.inputResults);
   }
 
   /** Returns what to save. It has only the last few runs, because `earlier` sums up the others. */
   toSaved(count: number): SavedRuns {
-    const { key, recent, failures, lastSuccess, retriesMs, inputs } = this;
+    const { key, recent, failures, lastSuccess, retriesMs } = this;
+    const failing = Object.entries(this.inputResults).filter(([, results]) =>
+      results.some(({ failingSinceMs }) => failingSinceMs !== undefined),
+    );
     const earlier = withRuns(this.earlier, recent.slice(0, -count));
     return {
       key,
@@ -164,15 +159,13 @@ export class RecordOfRuns implements SavedRuns {
       lastSuccess,
       retriesMs,
       earlier,
-      ...(inputs.some(({ failingSinceMs }) => failingSinceMs !== undefined) && { inputs }),
+      ...(failing.length > 0 && { inputResults: Object.fromEntries(failing) }),
     };
   }
 
   /** Returns undefined unless this is the last failure of an input that keeps failing between the successes of others. */
   failureOfInput(run: FinishedRun): LastingFailure | undefined {
-    const sinceMs = maskedSinceMs(run, this.inputs);
-    const summary = "Jobs with this command, environment and node keep failing, while others succeed";
-    return sinceMs === undefined ? undefined : { sinceMs, summary };
+    return maskedFailure(run, this.inputResults);
   }
 
   /** Returns undefined unless this is the last failure of a spell with successes in between. An outage ends with its first success. */

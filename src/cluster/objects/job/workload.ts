@@ -23,7 +23,7 @@ export interface JobWorkload {
   readonly name: string;
   /** The guessed part may be an ordinary word, so only their specs can show that two such Jobs do the same work. */
   readonly mayBeWord?: boolean;
-  /** The Job is named after its run, whose name may be random or may say what it works on. */
+  /** What the name has besides its generated part, if `name` leaves that out. It may be random, or may say what the Job works on. */
   readonly runName?: string | undefined;
   /** The labels in `key`, which may have had to shorten them. Such as `repo-name=wiki`. */
   readonly labels?: readonly string[];
@@ -92,10 +92,11 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
   };
   if (owner) return identifyOwned(job, owner, hints);
   const { proven, mayBeWord, ...patterns } = findPatterns(name, hints);
-  const runName = Object.entries(labels).find(
+  const labeledName = Object.entries(labels).find(
     ([key, value]) => RUN_NAME_LABEL.test(key) && generateName === `${value}-`,
   )?.[1];
-  const guessed = runName === undefined ? patterns.guessed : "*";
+  const guessed = labeledName === undefined ? patterns.guessed : "*";
+  const runName = labeledName ?? (proven !== name && proven !== guessed ? proven : undefined);
   const keyFor = (pattern: string): string =>
     joinKey(`${namespace}/Job/${pattern}`, selectLastingLabels(job, pattern, pattern));
   const lasting = selectLastingLabels(job, guessed, guessed);

@@ -1,33 +1,71 @@
 // Tells apart what Jobs work on. A chart that backs up three sites may name the site only in an environment variable, so
 // neither the names nor the labels of its Jobs differ. Their pod templates do, but those are large and may hold passwords,
-// so caches keep only a short hash.
+// so caches keep only two short hashes, in one number.
 import { hash } from "node:crypto";
 import { compareText, isRecord, type Json } from "../../base/index.ts";
 import { type FieldSpec, map, message, messages, shape, type Shape, string, strings } from "../shape.ts";
 
-/** Three hexadecimal digits. One in 4,096 wrong guesses has the same hash, so it can't confirm a secret. */
-const DIGITS = 3;
+/** One in 4,096 wrong guesses has the same hash, so it can't confirm a secret. */
+const HASHES = 4_096;
 
 const untyped = (fields: Readonly<Record<string, FieldSpec>>): Shape<unknown> => shape<Json>(fields);
 
-/** Field numbers: k8s.io/api core/v1 generated.proto. */
-const templateShape: Shape<unknown> = untyped({
+/** JSON has the fields of this message in its parent. */
+const INLINED = "localObjectReference";
+
+// Field numbers: k8s.io/api core/v1 generated.proto.
+const named = { [INLINED]: message(1, untyped({ name: string(1) })) };
+const keyShape = untyped({ ...named, key: string(2) });
+const valueFrom = message(3, untyped({ configMapKeyRef: message(3, keyShape), secretKeyRef: message(4, keyShape) }));
+const containerReferences = {
+  env: messages(7, untyped({ valueFrom })),
+  envFrom: messages(19, untyped({ configMapRef: message(2, untyped(named)), secretRef: message(3, untyped(named)) })),
+  volumeMounts: messages(9, untyped({ subPath: string(4) })),
+};
+const containerShape = untyped({
+  ...containerReferences,
+  command: strings(3),
+  args: strings(4),
+  env: messages(7, untyped({ name: string(1), value: string(2), valueFrom })),
+});
+const volumeShape = untyped({
+  hostPath: message(1, untyped({ path: string(1) })),
+  secret: message(6, untyped({ secretName: string(1) })),
+  nfs: message(7, untyped({ server: string(1), path: string(2) })),
+  persistentVolumeClaim: message(10, untyped({ claimName: string(1) })),
+  configMap: message(19, untyped(named)),
+});
+const valuesShape = untyped({ values: strings(3) });
+const termShape = untyped({ matchExpressions: messages(1, valuesShape), matchFields: messages(2, valuesShape) });
+const nodeAffinityShape = untyped({
+  requiredDuringSchedulingIgnoredDuringExecution: message(1, untyped({ nodeSelectorTerms: messages(1, termShape) })),
+});
+const setup = {
+  containers: messages(2, untyped(containerReferences)),
+  initContainers: messages(20, containerShape),
+  volumes: { ...messages(1, volumeShape), inlined: 2 },
+  serviceAccountName: string(8),
+  affinity: message(18, untyped({ nodeAffinity: message(1, nodeAffinityShape) })),
+};
+const setupShape = untyped(setup);
+const templateShape = untyped({
   spec: message(
     2,
-    untyped({
-      containers: messages(
-        2,
-        untyped({
-          command: strings(3),
-          args: strings(4),
-          env: messages(7, untyped({ name: string(1), value: string(2) })),
-        }),
-      ),
-      nodeSelector: map(7),
-      nodeName: string(10),
-    }),
+    untyped({ ...setup, containers: messages(2, containerShape), nodeSelector: map(7), nodeName: string(10) }),
   ),
 });
+
+/** The two halves of an `inputHash`. They are separate because either one may be new in each run, while the other names the subject. */
+export interface InputHashes {
+  /** The containers' commands, arguments and literal environment, and the pod's node selector and node. */
+  readonly command: number | undefined;
+  /** The objects and paths that the pod refers to, its node affinity, and its init containers. */
+  readonly setup: number | undefined;
+}
+
+export function splitInputHash(both: number = 0): InputHashes {
+  return { command: both % HASHES || undefined, setup: Math.floor(both / HASHES) || undefined };
+}
 
 /** The field that replaces the pod template with this number. */
 export function inputHash(number: number): FieldSpec {
@@ -46,15 +84,30 @@ function hashInput(template: unknown): number | undefined {
 /** Returns undefined for a pod without any input. The image is left out, because a fix changes it. */
 function hashSpec(spec: unknown): number | undefined {
   const { containers, nodeSelector, nodeName } = fieldsOf(spec);
-  const input = [
-    ...itemsOf(containers).flatMap(inputOf),
+  const command = [
+    ...itemsOf(containers).flatMap(commandOf),
     ...Object.entries(fieldsOf(nodeSelector)).toSorted(([a], [b]) => compareText(a, b)),
     ...(nodeName ? [nodeName] : []),
   ];
-  return input.length > 0 ? Number.parseInt(hash("sha256", JSON.stringify(input)).slice(0, DIGITS), 16) : undefined;
+  return shortHash(command) + HASHES * shortHash(textsOf(setupShape, spec)) || undefined;
 }
 
-function inputOf(container: unknown): readonly unknown[] {
+function shortHash(parts: readonly unknown[]): number {
+  return parts.length > 0 ? Number.parseInt(hash("sha256", JSON.stringify(parts)).slice(0, 3), 16) : 0;
+}
+
+/** Returns the values of the shape's fields that aren't empty, in the order of the shape. */
+function textsOf({ fields }: Shape<unknown>, parent: unknown): readonly unknown[] {
+  if (!isRecord(parent)) return [];
+  return fields.flatMap(({ name, repeated, shape: nested }) => {
+    const value = parent[name] ?? (name === INLINED ? parent : undefined);
+    if (!value) return [];
+    const items = repeated ? itemsOf(value) : [value];
+    return nested ? items.flatMap((item) => textsOf(nested, item)) : items;
+  });
+}
+
+function commandOf(container: unknown): readonly unknown[] {
   const { command, args, env } = fieldsOf(container);
   const literals = itemsOf(env)
     .map(fieldsOf)

@@ -49,7 +49,7 @@ export interface JobSpec {
   manualSelector?: boolean;
   /** Lacks the labels with the UID of a Job, so it is absent unless `manualSelector` is set. */
   selector?: LabelSelector;
-  /** Not a field of the API: a 12-bit hash of the pod template's commands, arguments, literal environment and node selection. */
+  /** Not a field of the API: a short hash of what the pod template says about the Job's work, such as its arguments, environment and volumes. */
   inputHash?: number;
 }
 

@@ -11,6 +11,7 @@ import {
   resources,
   type Shape,
   shape,
+  splitInputHash,
 } from "../../../../src/library/kube/index.ts";
 import { arbitraryOf, projectionOf } from "../arbitrary-objects.ts";
 import { type Arrange, bytesField, encode, intField, unknown, varint } from "../protobuf-writer.ts";
@@ -263,7 +264,32 @@ describe("the input of a Job", () => {
     expect(Math.max(...(hashes as number[]))).toBeLessThan(4_096);
   });
 
-  it("is the same in protobuf, and ignores the image and references", async () => {
+  it("differs in its other half with each reference", async () => {
+    const term = { matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] };
+    const required = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } };
+    const halves = await Promise.all(
+      [
+        template({ env: [{ name: "URL", valueFrom: { secretKeyRef: { name: "a", key: "url" } } }] }),
+        template({ env: [{ name: "URL", valueFrom: { secretKeyRef: { name: "a", key: "other" } } }] }),
+        template({ env: [{ name: "URL", valueFrom: { configMapKeyRef: { name: "b", key: "url" } } }] }),
+        template({ envFrom: [{ secretRef: { name: "c" } }] }),
+        template({ envFrom: [{ configMapRef: { name: "d" } }] }),
+        template({ volumeMounts: [{ name: "data", subPath: "e" }] }),
+        template({}, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "f" } }] }),
+        template({}, { volumes: [{ name: "data", configMap: { name: "g" } }] }),
+        template({}, { volumes: [{ name: "data", secret: { secretName: "h" } }] }),
+        template({}, { volumes: [{ name: "data", hostPath: { path: "/i" } }] }),
+        template({}, { volumes: [{ name: "data", nfs: { server: "nfs", path: "/j" } }] }),
+        template({}, { initContainers: [{ name: "dump", args: ["k"] }] }),
+        template({}, { serviceAccountName: "l" }),
+        template({}, { affinity: { nodeAffinity: required } }),
+      ].map(async (value) => splitInputHash(await hashOf(value))),
+    );
+    expect(new Set(halves.map(({ command }) => command))).toEqual(new Set([undefined]));
+    expect(new Set(halves.flatMap(({ setup }) => setup ?? [])).size).toBe(14);
+  });
+
+  it("is the same in protobuf, and ignores the image", async () => {
     const env = [{ name: "SITE", value: "a" }, { name: "KEY" }];
     const full = template({ image: "a:2", args: ["", "b"], env }, { nodeSelector: { b: "", a: "1" } });
     const kept = resources.jobs.shape as Shape<unknown>;
