@@ -1,5 +1,8 @@
 const LARGE_HEAP_BYTES = 48 * 2 ** 20;
 const HEAP_INTERVAL_MS = 10_000;
+const USUAL_MODULES = ["child_process", "crypto", "https", "zlib"];
+/** What undici loads besides. Only `wait` is certain to need it, and so short that compiling these modules would matter. */
+const UNDICI_MODULES = ["assert", "dns", "fs/promises", "http2", "perf_hooks", "stream/web", "tty", "worker_threads"];
 
 /**
  * Call it before the commands are loaded. To measure the gain of a flag, remove it and run the benchmarks `small-cluster` and
@@ -10,7 +13,8 @@ const HEAP_INTERVAL_MS = 10_000;
  */
 export function configureV8(command) {
   // Node's precompiled code is valid only with the default flags.
-  for (const name of ["child_process", "crypto", "https", "zlib"]) process.getBuiltinModule(`node:${name}`);
+  for (const name of [...USUAL_MODULES, ...(command === "wait" ? UNDICI_MODULES : [])])
+    process.getBuiltinModule(`node:${name}`);
   const { setFlagsFromString } = process.getBuiltinModule("node:v8");
   if (command !== "run") {
     // Optimizing undici's HTTP parser takes 25 MB and 0.2 s of CPU. This delays it until there was a lot of traffic.

@@ -21,6 +21,7 @@ export { renamedCheck } from "./renamed-ids.ts";
 export { imagePull } from "./starting/image-pull.ts";
 export { initContainer } from "./starting/init-container.ts";
 export { jobFailed } from "./ending/job-failed.ts";
+export { longRunning } from "./running/long-running.ts";
 export { noProgress } from "./no-progress.ts";
 export * from "./order.ts";
 export { type RoutineEvent, scanRoutineEvent, statusDigest } from "./routine-events.ts";

@@ -19,6 +19,7 @@ export type { LiveOptions } from "./evaluation/namespace-evaluators.ts";
 export { LiveEvaluation } from "./evaluation/live.ts";
 export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
 export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
+export { Triage } from "./evaluation/triage.ts";
 export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
 export { alertInfo, alertSinceWith, findingLabelsWith, jobsMetrics } from "./metrics.ts";

@@ -148,9 +148,8 @@ export class ClusterMonitor {
 
   #keepLogs({ clock }: Env): KeptLogs {
     const logs = new KeptLogs(this.options.cluster.transport, clock);
-    const { keepsLogsOf = () => true } = this.options;
     this.source.follow(resources.pods, ({ type, object }) => {
-      if (type !== "delete" && keepsLogsOf(object)) logs.observe(object);
+      if (type !== "delete") logs.observe(object);
     });
     return logs;
   }

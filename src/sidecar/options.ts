@@ -1,4 +1,3 @@
-import type { DeepReadonly, Pod } from "../library/kube/index.ts";
 import type { FeatureOptions } from "../reports/index.ts";
 import type { LiveOptions } from "../jobs/index.ts";
 import { LAG_BUDGET_MS } from "../lag/index.ts";
@@ -25,8 +24,6 @@ export interface MonitorOptions
   readonly controllerLogs?: boolean;
   /** The namespaces in which `controllerLogs` reads. Defaults to all. */
   readonly controllerLogsNamespaces?: readonly string[];
-  /** Selects the pods for `keepLogs`. Defaults to all pods of Jobs. */
-  readonly keepsLogsOf?: (pod: DeepReadonly<Pod>) => boolean;
 }
 
 /** Values of unset options, here and on the command line. */

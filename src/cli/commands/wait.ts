@@ -30,7 +30,7 @@ import { scopeOf } from "../wait/command/programs.ts";
 import { findJob } from "../wait/find-job.ts";
 import { isJobName, startsWithJob } from "../wait/names.ts";
 import { selectedNamespace } from "../wait/namespace.ts";
-import type { WaitContext, WaitRequest } from "../wait/observer.ts";
+import type { WaitContext, WaitRequest } from "../wait/request.ts";
 import { type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
 
 interface WaitSettings extends ClusterSettings, SelectionSettings, Pick<CheckSettings, "thresholds"> {
@@ -115,7 +115,6 @@ export const command: Command<WaitSettings> = {
 
 async function runForJobs(selection: Selection, settings: WaitSettings, context: Context): Promise<number> {
   const signal = context.signal ?? stopOnSignals();
-  // Loaded on demand, because it pulls in most of the sidecar.
   const { waitForJobs } = await import("../wait/wait.ts");
   try {
     const exitCode = await inCluster(selection, settings, { ...context, signal }, waitForJobs);

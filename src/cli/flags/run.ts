@@ -70,7 +70,7 @@ type SidecarSettings = Omit<
   | "ownPod"
   | "holdsRoutine"
   | "keepsDeletedFailures"
-  | "keepsLogsOf"
+  | "triage"
   | "location"
   | "maxObjects"
   | "metricsBindAddress"

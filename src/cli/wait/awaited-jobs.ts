@@ -16,7 +16,7 @@ import {
   type Job,
   parseLabelSelector,
 } from "../../library/kube/index.ts";
-import { annotationNames, conditionOf, isRunOfCronJob } from "../../cluster/objects/index.ts";
+import { annotationNames, conditionOf, createdMs, isRunOfCronJob } from "../../cluster/objects/index.ts";
 
 /**
  * `deleted`: it was deleted before it finished. `lost`: it was deleted while no watch was open, so it may have finished
@@ -39,6 +39,9 @@ export interface JobSelection {
   readonly selector?: string | undefined;
 }
 
+/** Timestamps and the cluster's clock are only known to the second, and several API servers may differ slightly. */
+const SKEW_MS = 5_000;
+
 /** The selected Jobs of one namespace, by name. */
 export class AwaitedJobs {
   readonly #jobs: Map<string, AwaitedJob> = new Map();
@@ -51,6 +54,7 @@ export class AwaitedJobs {
    */
   readonly #expected: Map<string, string> = new Map();
   #phase: "before command" | "during command" | "without command";
+  #commandStartedAt = 0;
 
   /** With `isAroundCommand`, only Jobs created after `commandStarts` count, and only the newest of each name. */
   constructor(selection: JobSelection, isAroundCommand: boolean) {
@@ -59,7 +63,9 @@ export class AwaitedJobs {
     for (const name of isAroundCommand ? [] : selection.names) this.#jobs.set(name, { name });
   }
 
-  commandStarts(): void {
+  /** `now` is wall time in milliseconds. */
+  commandStarts(now: number): void {
+    this.#commandStartedAt = now;
     this.#phase = "during command";
   }
 
@@ -86,7 +92,9 @@ export class AwaitedJobs {
     const { name, uid } = event.object.metadata;
     if ((this.#expected.get(name) ?? uid) !== uid) return;
     this.#expected.delete(name);
-    if (this.#phase === "before command") this.#older.add(uid);
+    // A filtered watch first shows an older Job when the command gives it the label.
+    const isRelabeled = this.#phase === "during command" && createdMs(event.object) < this.#commandStartedAt - SKEW_MS;
+    if (this.#phase === "before command" || isRelabeled) this.#older.add(uid);
     if (this.#phase !== "without command" && this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
     this.#note(event);
   };
@@ -131,6 +139,10 @@ export class AwaitedJobs {
   }
 }
 
+export function haveSucceeded(jobs: readonly AwaitedJob[]): boolean {
+  return jobs.length > 0 && jobs.every(({ outcome }) => outcome === "succeeded");
+}
+
 function stateOf(job: DeepReadonly<Job>, removal: Outcome | undefined): AwaitedJob {
   const outcome = isFinishedJob(job) ? resultOf(job) : removal;
   return { name: job.metadata.name, job, ...(outcome && { outcome }), isGone: removal !== undefined };
@@ -143,7 +155,7 @@ function matcherOf({ names, selector }: JobSelection): (job: DeepReadonly<Job>) 
   return ({ metadata }) => hasLabels(metadata.labels);
 }
 
-function isScheduledRun(job: DeepReadonly<Job>): boolean {
+export function isScheduledRun(job: DeepReadonly<Job>): boolean {
   return isRunOfCronJob(job) && job.metadata.annotations?.[annotationNames.createdByUser] === undefined;
 }
 

@@ -1,7 +1,7 @@
 import { version, withTimeout } from "../../library/base/index.ts";
 import { type DeepReadonly, type Job, KubeClient, resources } from "../../library/kube/index.ts";
 import { apiTimeout } from "../../cluster/sources/index.ts";
-import type { WaitContext, WaitRequest } from "./observer.ts";
+import type { WaitContext, WaitRequest } from "./request.ts";
 
 /** Asks the API server, because a cache may be behind. Needs only the permission to list. */
 export function findJob(

@@ -2,7 +2,7 @@ import type { Finding } from "../../cluster/findings/index.ts";
 import { type KeptLogs, type LogSubject, withLogs } from "../../cluster/logs/index.ts";
 import { runningLogIn } from "../../cluster/objects/index.ts";
 import { MAX_PRINTED_LOGS, withLinesOf } from "../logs.ts";
-import type { WaitContext, WaitRequest } from "./observer.ts";
+import type { WaitContext, WaitRequest } from "./request.ts";
 import type { JobState } from "./steps.ts";
 
 /** Adds the log of each Job that has failed or has not ended. One that is gone may have been kept. Does nothing without `kept`. */

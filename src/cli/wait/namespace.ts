@@ -3,7 +3,7 @@ import { isForbidden } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 import { note } from "../terminal.ts";
 import { findJob } from "./find-job.ts";
-import type { WaitContext } from "./observer.ts";
+import type { WaitContext } from "./request.ts";
 import type { Selection } from "./selection.ts";
 
 interface NamespaceOptions {

@@ -2,37 +2,17 @@
 //
 // Suppose that a migration Job fails. Its outcome comes straight from the Job watch, but the explanation needs its pod,
 // Events and log, which can arrive a moment later. So callers poll with the cheap `look`, and call `lookAfterSettling`
-// before they give a verdict. Findings come from the same checks as in `stalewatch jobs`.
-import { type Env, sleep, version } from "../../library/base/index.ts";
-import { type Cluster, isFinishedPod, resources } from "../../library/kube/index.ts";
-import type { FeatureOptions } from "../../reports/index.ts";
+// before they give a verdict. sources.ts decides how much of the cluster is read for that.
+import { sleep } from "../../library/base/index.ts";
+import { isFinishedPod } from "../../library/kube/index.ts";
 import { aged, type Finding, needsAttention } from "../../cluster/findings/index.ts";
 import type { KeptLogs } from "../../cluster/logs/index.ts";
-import { ClusterMonitor } from "../../sidecar/index.ts";
-import { pluralOf } from "../../cluster/sources/index.ts";
-import type { Terminal } from "../terminal.ts";
-import type { AwaitedJobs, JobSelection } from "./awaited-jobs.ts";
-import { Changes } from "./changes.ts";
-import { isNotable, needsPerson, NO_EARLY_WARNING } from "./problems.ts";
+import type { AwaitedJobs } from "./awaited-jobs.ts";
+import { isNotable, needsDiagnosis, needsPerson } from "./problems.ts";
 import { type Look, Progress } from "./progress.ts";
+import type { WaitContext, WaitRequest } from "./request.ts";
+import { WaitSources } from "./sources.ts";
 import type { JobState } from "./steps.ts";
-
-export interface WaitRequest extends JobSelection, Pick<FeatureOptions, "thresholds" | "terminationMessages"> {
-  readonly namespace: string;
-  /** Defaults to no limit. */
-  readonly timeoutMs?: number;
-  /** For the first lists, and for the logs. */
-  readonly requestTimeoutMs: number;
-  readonly failFast: boolean;
-  readonly logs: boolean;
-}
-
-export interface WaitContext {
-  readonly cluster: Pick<Cluster, "server" | "transport">;
-  readonly terminal: Terminal;
-  readonly signal: AbortSignal;
-  readonly env: Env;
-}
 
 /** Returns who a Job belongs to, unless it's the command's own. */
 type OtherPartyOf = (state: JobState) => string | undefined;
@@ -46,57 +26,35 @@ const EXPLAIN_MS = 10_000;
 export class Observer {
   readonly #request: WaitRequest;
   readonly #context: WaitContext;
-  readonly #monitor: ClusterMonitor;
+  readonly #sources: WaitSources;
   readonly #awaited: AwaitedJobs;
   readonly #otherPartyOf: OtherPartyOf | undefined;
   readonly #progress: Progress;
-  readonly #changes: Changes;
-  /** Monotonic time. */
-  readonly #startedAt: number;
   /**
    * When we first saw each current finding, as elapsed time. An entry ends when its finding does. Undefined before the
    * first look.
    */
   #firstSights: ReadonlyMap<string, number> | undefined;
   #lastLook: Look | undefined;
+  /** What the last look depended on. Comparing it is so cheap that waiting an hour for a Job costs almost no CPU. */
+  #inputs: readonly unknown[] | undefined;
 
   constructor(awaited: AwaitedJobs, request: WaitRequest, context: WaitContext, otherPartyOf?: OtherPartyOf) {
-    const { namespace, logs, thresholds = [], terminationMessages = true } = request;
-    const { cluster, terminal, env } = context;
     this.#request = request;
     this.#context = context;
     this.#awaited = awaited;
     this.#otherPartyOf = otherPartyOf;
-    this.#monitor = new ClusterMonitor(
-      {
-        cluster,
-        namespaces: [namespace],
-        thresholds: [...thresholds, NO_EARLY_WARNING],
-        terminationMessages,
-        version,
-        keepsDeletedFailures: true,
-        keepLogs: logs,
-        keepsLogsOf: (pod) => awaited.owns(pod),
-      },
-      env,
-      "jobs",
-    );
-    this.#monitor.source.follow(resources.jobs, awaited.observe);
-    this.#progress = new Progress(terminal, env.clock.now());
-    this.#changes = new Changes(this.#monitor, awaited, namespace);
-    this.#startedAt = env.clock.monotonic();
+    this.#sources = new WaitSources(awaited, request, context);
+    this.#progress = new Progress(context.terminal, context.env.clock.now());
   }
 
   get keptLogs(): KeptLogs | undefined {
-    return this.#monitor.logs;
+    return this.#sources.logs;
   }
 
   /** Starts `task` after the first lists, and watches until it has finished. */
   runDuring<T>(task: () => Promise<T>): Promise<T> {
-    return this.#monitor.runDuring(async () => {
-      await this.#settle(this.#request.requestTimeoutMs, () => true);
-      return await task();
-    });
+    return this.#sources.runDuring(task);
   }
 
   isLate(): boolean {
@@ -104,21 +62,25 @@ export class Observer {
   }
 
   #elapsedMs(): number {
-    return this.#context.env.clock.monotonic() - this.#startedAt;
+    return this.#context.env.clock.monotonic() - this.#sources.startedAt;
   }
 
-  /** Whether the first list of Jobs is complete. A partial one might contain only the Jobs that succeeded. */
   hasListed(): boolean {
-    const { caches } = this.#monitor.source;
-    return caches.of(resources.jobs).some((cache) => cache.hasSynced()) && caches.haveDelivered;
+    return this.#sources.hasListed();
   }
 
   /** Takes a fresh look once pods, checks and logs have caught up with the Jobs, which have a separate watch. */
   async lookAfterSettling({ isQuiet = false }: { readonly isQuiet?: boolean } = {}): Promise<Look> {
     const { signal, env } = this.#context;
+    const sources = this.#sources;
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
-    const isReady = (): boolean => !this.#lacksJobs() && this.#knowsFailedPods() && this.keptLogs?.isIdle !== false;
-    await this.#settle(EXPLAIN_MS, isReady);
+    // At the timeout, the report includes the youngest findings, and says whether the watches can be trusted.
+    await sources.widenIf(this.isLate() ? "always" : isNotable);
+    const { diagnosis, logs } = sources;
+    const isReady = (): boolean =>
+      sources.hasHandedOver && !diagnosis?.lacksJobs() && this.#knowsFailedPods() && logs?.isIdle !== false;
+    await diagnosis?.monitor.whenSettled(EXPLAIN_MS, signal, isReady);
+    signal.throwIfAborted();
     this.#lastLook = undefined;
     return isQuiet ? this.#read() : this.look();
   }
@@ -128,26 +90,13 @@ export class Observer {
     this.#progress.printGaps(this.#elapsedMs());
   }
 
-  /** Waits until all changes so far are evaluated and `isReady`, but at most `limitMs`. */
-  async #settle(limitMs: number, isReady: () => boolean): Promise<void> {
-    const { signal } = this.#context;
-    await this.#monitor.whenSettled(limitMs, signal, isReady);
-    signal.throwIfAborted();
-  }
-
-  #lacksJobs(): boolean {
-    const gaps = this.#monitor.source.unread().list();
-    return gaps.some(({ what }) => what === pluralOf(resources.jobs));
-  }
-
   /**
    * Whether the pod cache has caught up. A failed Job's pods have all ended or are being deleted, so any other state is
    * stale.
    */
   #knowsFailedPods(): boolean {
     return this.#awaited.list().every(({ job, outcome }) => {
-      const pods =
-        job && outcome === "failed" ? this.#monitor.source.podsOf(job.metadata.uid, job.metadata.namespace) : [];
+      const pods = job && outcome === "failed" ? this.#sources.podsOf(job) : [];
       return pods.every((pod) => isFinishedPod(pod) || pod.metadata.deletionTimestamp !== undefined);
     });
   }
@@ -157,7 +106,8 @@ export class Observer {
    * previous look, including its old ages.
    */
   look(): Look {
-    const last = this.#changes.take() ? undefined : this.#lastLook;
+    void this.#sources.widenIf(needsDiagnosis);
+    const last = this.#takeChanges() ? undefined : this.#lastLook;
     if (last && !last.jobs.some((state) => this.#hasPassedDeadline(state))) {
       this.#progress.printLastingGaps(this.#elapsedMs());
       return last;
@@ -165,6 +115,13 @@ export class Observer {
     const look = (this.#lastLook = this.#read());
     this.#progress.print(look, this.#elapsedMs());
     return look;
+  }
+
+  /** Returns whether anything may have changed since the last call. */
+  #takeChanges(): boolean {
+    const before = this.#inputs;
+    const inputs = (this.#inputs = this.#sources.inputs());
+    return !before || inputs?.length !== before.length || inputs.some((input, index) => input !== before[index]);
   }
 
   /**
@@ -179,27 +136,27 @@ export class Observer {
   }
 
   #read(): Look {
-    const { namespace, selector } = this.#request;
-    const { source, features } = this.#monitor;
-    const report = features.jobs({ all: true, namespaces: [namespace] });
-    const findings = new Map(report.findings.map((finding) => [finding.object.uid, finding]));
-    this.#noteSights(report.findings);
-    const gaps = source.unread();
-    const lacksJobs = this.#lacksJobs();
-    const awaited = selector === undefined || this.hasListed() ? this.#awaited.list() : [];
+    const { diagnosis, isWide } = this.#sources;
+    const wide = isWide ? diagnosis : undefined;
+    const report = wide?.report();
+    const findings = new Map(report?.findings.map((finding) => [finding.object.uid, finding]));
+    this.#noteSights(report?.findings ?? []);
+    const gaps = wide?.source.unread();
+    const lacksJobs = wide?.lacksJobs() === true;
+    const awaited = this.#request.selector === undefined || this.hasListed() ? this.#awaited.list() : [];
     const jobs = awaited.map((state): JobState => {
       const { job } = state;
       if (!job) return { ...state, pods: [], finding: undefined, seenSeconds: 0, isUnread: lacksJobs };
-      const { uid } = job.metadata;
-      const finding = findings.get(uid);
+      const finding = findings.get(job.metadata.uid);
       const seenSeconds = finding ? this.#seenSecondsOf(finding) : 0;
-      const known = { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
+      const isUnread = gaps?.hides(job) === true;
+      const known = { ...state, pods: this.#sources.podsOf(job), finding, seenSeconds, isUnread };
       const failedLog = finding && this.keptLogs?.explain(finding).log;
       return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
     });
     // Take only failed lookups from the report, because it also lists Jobs whose lookup is still in progress.
-    const unread = [...gaps.list(), ...report.unread.filter(({ required }) => !required)];
-    return { jobs, unread, outage: report.outage };
+    const unread = [...(gaps?.list() ?? []), ...(report?.unread.filter(({ required }) => !required) ?? [])];
+    return { jobs, unread, outage: diagnosis?.source.outage() };
   }
 
   /**

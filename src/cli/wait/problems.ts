@@ -80,6 +80,19 @@ export function isNotable(finding: Finding): boolean {
   return finding.state !== "pending" || (finding.ageSeconds ?? 0) >= PASSING_SECONDS || needsPerson(finding, 0);
 }
 
+/** Whether the finding belongs in a progress line. A pending `no-progress` only repeats the Job's step. */
+export function isNews(finding: Finding): boolean {
+  return isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
+}
+
+/**
+ * Whether the finding will be news in a second, which is about how long it takes to read the namespace, or is one that we
+ * have to time from its start.
+ */
+export function needsDiagnosis(finding: Finding): boolean {
+  return AGED_BY_POD.has(finding.check) || isNews({ ...finding, ageSeconds: (finding.ageSeconds ?? 0) + 1 });
+}
+
 /** Whether a Job that has this finding at the timeout counts as stuck. */
 export function isBlocking(finding: Finding): boolean {
   const hasOnlyRunLong = finding.reason === "RunsLong" || finding.reason === "HookRunsLong";

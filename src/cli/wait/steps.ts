@@ -16,7 +16,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import { formatAge } from "../output.ts";
 import type { AwaitedJob } from "./awaited-jobs.ts";
-import { isNotable, needsPerson } from "./problems.ts";
+import { isNews, needsPerson } from "./problems.ts";
 
 /** An awaited Job at one moment. */
 export interface JobState extends AwaitedJob {
@@ -53,9 +53,7 @@ export function stepOf(state: JobState, startedAt: number): string {
   if (outcome) return describeResult(job, outcome, startedAt);
   const step = `${describeProgress(job, state)}${countsOf(job)}`;
   if (finding && failedLog?.line) return `${step}: ${withLogLine(finding.message, failedLog.line)}`;
-  // A pending `no-progress` only repeats the step.
-  const isNews = finding && isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
-  return isNews ? `${step}: ${finding.message}` : step;
+  return finding && isNews(finding) ? `${step}: ${finding.message}` : step;
 }
 
 function describeResult(job: DeepReadonly<Job>, outcome: string, startedAt: number): string {

@@ -1,7 +1,8 @@
 import { sleep } from "../../library/base/index.ts";
 import { note } from "../terminal.ts";
-import { AwaitedJobs } from "./awaited-jobs.ts";
-import { LOOK_INTERVAL_MS, Observer, type WaitContext, type WaitRequest } from "./observer.ts";
+import { AwaitedJobs, haveSucceeded } from "./awaited-jobs.ts";
+import { LOOK_INTERVAL_MS, Observer } from "./observer.ts";
+import type { WaitContext, WaitRequest } from "./request.ts";
 import { withLogsOf } from "./logs.ts";
 import type { Look } from "./progress.ts";
 import { exitCodeOf, report } from "./report.ts";
@@ -40,10 +41,6 @@ async function lastLook(observer: Observer, request: WaitRequest, context: WaitC
     observer.printGaps();
     return last;
   }
-}
-
-function haveSucceeded(jobs: readonly JobState[]): boolean {
-  return jobs.length > 0 && jobs.every(({ outcome }) => outcome === "succeeded");
 }
 
 function isHopeless(jobs: readonly JobState[], { failFast }: WaitRequest): boolean {

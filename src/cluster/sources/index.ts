@@ -51,6 +51,7 @@ export type { WatchedResource } from "./watched/watched-resources.ts";
 export { type SourceTask, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
 export { linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
+export { skipUndecodable } from "./skip-undecodable.ts";
 export { cacheTransformOf } from "./watched/cached-pod.ts";
 export { noteMissingForCronJobs, noteMissingForJobs } from "./dump/missing-types.ts";
 export { type ClusterWithClock, readTime, withClock } from "./cluster-clock.ts";

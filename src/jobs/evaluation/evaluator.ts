@@ -45,6 +45,8 @@ export interface CheckOptions {
 export interface EvaluatorOptions extends CheckOptions {
   /** The failure of a Job also counts after a user or a tool has deleted it. Defaults to false. */
   readonly keepsDeletedFailures?: boolean | undefined;
+  /** Continues with the memory of another evaluator. Defaults to a new one. */
+  readonly runs?: RunMemory | undefined;
   /** Where checks read other objects. */
   readonly objects: ObjectReader;
   readonly findings: Findings;
@@ -89,7 +91,7 @@ export class Evaluator {
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
-    this.runs = new RunMemory(options.keepsDeletedFailures);
+    this.runs = options.runs ?? new RunMemory(options.keepsDeletedFailures);
     this.#options = options;
     this.#findings = options.findings.of(type.resource);
   }

@@ -14,16 +14,16 @@ import {
   type WatchedResource,
   type WatchedSource,
 } from "../../cluster/sources/index.ts";
-import type { CheckOptions, EvaluatorOptions } from "./evaluator.ts";
+import type { CheckOptions } from "./evaluator.ts";
 import type { FindingLog } from "./finding-log.ts";
 import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerLabels } from "./owner-labels.ts";
-import { EvaluationControllers } from "./reconcilers.ts";
+import { EvaluationControllers, type EvaluationControllersOptions } from "./reconcilers.ts";
 import type { SavedStates, StateOwner } from "../state/saved-states.ts";
 
 export interface LiveOptions
-  extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
+  extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluationControllersOptions, "keepsDeletedFailures" | "triage"> {
   /** Routine events wait for some seconds, unless a report is due. Defaults to false. */
   readonly holdsRoutine?: boolean;
   readonly syncPeriodMs?: number;
@@ -83,6 +83,7 @@ export function namespaceEvaluators(
       ownerRules,
       cronTimeZone: options.cronTimeZone,
       keepsDeletedFailures: options.keepsDeletedFailures,
+      triage: options.triage,
       onJob: (job) => owners?.observe(job),
       onEvaluated(before, after) {
         findingLog.evaluated(before, after);

@@ -34,6 +34,7 @@ import { createHoldPolicy } from "./holding.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerChain } from "./owner-labels.ts";
+import type { Triage } from "./triage.ts";
 import type { SavedStates } from "../state/saved-states.ts";
 
 /** Time alone can change a finding. Each reconcile sets the actual delay. */
@@ -61,6 +62,8 @@ export interface EvaluationControllersOptions extends CheckOptions, Pick<Evaluat
   readonly onJob?: (job: DeepReadonly<Job>) => void;
   /** Keeps the ages of states without an API timestamp, and the failures of Jobs with a TTL, over a restart. Defaults to none. */
   readonly savedStates?: SavedStates;
+  /** Has followed some Jobs so far, and remembers what happened to them. Defaults to none. */
+  readonly triage?: Triage | undefined;
   readonly env?: Partial<Env>;
 }
 
@@ -201,6 +204,7 @@ export class EvaluationControllers {
     const { findings, thresholds = [], nameOf = (plural) => plural, namespace } = this.#options;
     const { savedStates, onEvaluated } = this.#options;
     const { clock } = this.#env;
+    const triage = type.resource === resources.jobs ? this.#options.triage : undefined;
     const evaluator = new Evaluator(type, {
       objects: this.#objects,
       findings,
@@ -209,7 +213,8 @@ export class EvaluationControllers {
       keepsDeletedFailures: this.#options.keepsDeletedFailures,
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
-      earlierStates: (uid) => savedStates?.take(uid),
+      earlierStates: (uid) => savedStates?.take(uid) ?? triage?.takeStates(uid),
+      runs: triage?.runs,
     });
     savedStates?.add({ current: () => ({ states: [...evaluator.observed()] }) });
     const seenUntil = this.#cached.seenUntil([type.resource, ...type.reads], clock, this.#options.lateMsOf);
@@ -248,6 +253,7 @@ export class EvaluationControllers {
     const running: TypeEvaluation = { evaluator, direct, controller, hasStarted: false, growth: 0 };
     this.#running.push(running);
     if (type.resource === resources.jobs) this.#saveFailures(evaluator, controller);
+    triage?.followFailures((job) => controller.enqueue(job));
     return controller;
   }
 

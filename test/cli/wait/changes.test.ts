@@ -33,11 +33,13 @@ function withSlowLog(text: string, delayMs: number): Transport {
   };
 }
 
+function noJob(): void {}
+
 describe("a wait", () => {
   useCluster();
 
   it.each([
-    ["is not created yet", () => {}],
+    ["is not created yet", noJob],
     ["runs", () => runningJob("a")],
     ["has a problem", pull("toomanyrequests")],
     ["runs, without the permission for Leases", () => [runningJob("a"), cluster.forbid({ resource: "leases" })]],
@@ -61,7 +63,8 @@ describe("a wait", () => {
     const counts = observer.runDuring(async () => {
       await countNewLooks(10 * SECOND);
       const whileQuiet = await countNewLooks(15 * SECOND);
-      addJob(cluster, "other", { status: { conditions: [{ type: "Complete", status: "True" }] } });
+      if (create === noJob) addJob(cluster, "a", { status: { conditions: [{ type: "Complete", status: "True" }] } });
+      else cluster.objects.patch(resources.jobs, "default/a", { metadata: { labels: { changed: "yes" } } });
       return [whileQuiet, await countNewLooks(SECOND)];
     });
     await cluster.settle({ advance: MINUTE });
@@ -105,22 +108,23 @@ describe("a wait", () => {
 
   it("prints a gap when it has lasted", async () => {
     cluster.forbid({ resource: "leases" });
+    pull("toomanyrequests")();
     const wait = await start();
     expect(await msUntil(wait, "note: cannot list leases")).toBe(4_250);
   });
 
   it("prints a gap that begins without an event", async () => {
-    runningJob("a");
+    pull("toomanyrequests")();
     const wait = await start();
     cluster.forbid({ resource: "pods" });
     cluster.faults.endWatches(resources.pods);
-    expect(await msUntil(wait, "the cache of pods.v1 is not up to date")).toBe(5_250);
+    expect(await msUntil(wait, "the cache of pods.v1 is not up to date")).toBe(6_250);
   });
 
   it("prints an outage", async () => {
     const wait = await start();
     cluster.faults.unreachable(true);
-    expect(await msUntil(wait, "still waiting")).toBe(1_250);
+    expect(await msUntil(wait, "still waiting")).toBe(500);
   });
 
   it("ends at its timeout", async () => {

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach } from "vitest";
 import { waitAround, type WrappedCommand } from "../../../src/cli/wait/command/around.ts";
 import type { Child } from "../../../src/cli/wait/command/child.ts";
-import type { WaitRequest } from "../../../src/cli/wait/observer.ts";
+import type { WaitRequest } from "../../../src/cli/wait/request.ts";
+// `wait` loads these on demand, which must not take any time on a virtual clock.
+import "../../../src/cli/wait/diagnosis.ts";
+import "../../../src/cli/wait/triage.ts";
 import { waitForJobs } from "../../../src/cli/wait/wait.ts";
 import { resolveEnv, seededRandom, type Transport } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";

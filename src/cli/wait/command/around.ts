@@ -11,7 +11,8 @@ import { note } from "../../terminal.ts";
 import { AwaitedJobs } from "../awaited-jobs.ts";
 import { findJob } from "../find-job.ts";
 import { withLogsOf } from "../logs.ts";
-import { LOOK_INTERVAL_MS, Observer, type WaitContext, type WaitRequest } from "../observer.ts";
+import { LOOK_INTERVAL_MS, Observer } from "../observer.ts";
+import type { WaitContext, WaitRequest } from "../request.ts";
 import { isBlocked, report, reportSteps } from "../report.ts";
 import { isStuckForGood, type JobState } from "../steps.ts";
 import { awaitResult } from "../wait.ts";
@@ -76,7 +77,7 @@ class CommandWait {
           "check the connection and your permissions, or increase --request-timeout",
         );
       }
-      this.#awaited.commandStarts();
+      this.#awaited.commandStarts(this.#context.env.clock.now());
       const child = await this.#command.start();
       try {
         return await this.#accompany(child);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { WrappedCommand } from "../../../../src/cli/wait/command/around.ts";
 import { scopeOf } from "../../../../src/cli/wait/command/programs.ts";
-import type { WaitRequest } from "../../../../src/cli/wait/observer.ts";
+import type { WaitRequest } from "../../../../src/cli/wait/request.ts";
 import { resources } from "../../../../src/library/kube/index.ts";
 import { addJob } from "../../../jobs/rig.ts";
 import { withLogs } from "../../../cluster/logs/kubelet.ts";
