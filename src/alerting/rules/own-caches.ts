@@ -35,15 +35,15 @@ const TRANSIENT = "unreachable|server_error|listing";
 
 /**
  * Honors a raised threshold: the user accepts a write that has been missing for up to that long, even if the library
- * already calls the cache stalled because of it.
+ * already calls the cache stalled because of it. That doesn't excuse a lasting stall in which only relists bring the writes.
  */
-function unlessExcused(threshold: number): string {
+function unlessExcused(threshold: number, range: string): string {
   if (threshold <= STALLED_SECONDS) return "";
   return `
     unless on (${CACHE}) (
       ${last(MISSING_WRITE)} > 0 <= $threshold
       unless on (${CACHE}) ${last(`${STALE_INFO}{reason!="silent"}`)}
-      unless on (${CACHE}) (${last(MISSING_WRITE)} <= ${STALLED_SECONDS} and on (${CACHE}) min_over_time(${STALLED}[510s]) == 1)
+      unless on (${CACHE}) (${last(MISSING_WRITE)} <= ${STALLED_SECONDS} and on (${CACHE}) min_over_time(${STALLED}[${range}]) == 1)
     )`;
 }
 
@@ -53,7 +53,7 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
   const signs = `(
   (
     ${last(LONGEST_WAIT)} > $threshold
-    or ${recent(BROKEN)} == 1${unlessExcused(threshold)}
+    or ${recent(BROKEN)} == 1${unlessExcused(threshold, range)}
   ) unless on (${CACHE}) (
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
     unless on (${CACHE}) (
