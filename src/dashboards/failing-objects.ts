@@ -7,8 +7,9 @@ const MAX_ROWS = 200;
 export const failingObjects: PanelSpec = {
   type: "table",
   title: "Failing objects",
-  description: `Custom objects whose status reports a failure, up to ${MAX_ROWS} of the most recent. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers`,
+  description: `Custom objects whose status reports a failure, newest first, up to ${MAX_ROWS}. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers`,
   unit: "dtdurations",
+  height: 11,
   noValue: "No object is known to be failing",
   queries: [
     {
@@ -21,10 +22,15 @@ export const failingObjects: PanelSpec = {
       heading: "Status",
       label: "state",
       width: 90,
-      verdicts: { critical: { color: "red" }, warning: { color: "orange" }, pending: { color: "yellow" } },
+      verdicts: {
+        critical: { color: "red" },
+        warning: { color: "orange" },
+        pending: { color: "yellow" },
+        info: { color: "blue" },
+      },
     },
     { heading: "Namespace", label: "object_namespace", width: 120 },
-    { heading: "Kind", label: "object_kind", width: 130 },
+    { heading: "Kind", label: "object_kind", width: 155 },
     {
       heading: "Name",
       label: "name",
@@ -32,9 +38,9 @@ export const failingObjects: PanelSpec = {
       grows: true,
       links: [{ title: "Read its message", statusPath: "/?show=objects&q={{name}}" }],
     },
-    { heading: "Reason", label: "reason", width: 180, grows: true },
+    { heading: "Reason", label: "reason", width: 200, grows: true },
     { heading: "For", width: 100 },
     { heading: "Controller", label: "controller", width: 130 },
   ],
-  sortBy: { For: "descending" },
+  sortBy: { For: "ascending" },
 };

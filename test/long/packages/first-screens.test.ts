@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { RemoteWriter } from "../../../bench/fleet/remote-write.ts";
 import { ruleFile } from "../../../src/alerting/index.ts";
 import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import type { Dashboard, Reading } from "../../../tools/grafana/dashboard.ts";
@@ -157,6 +158,34 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     expect.soft(flawsOf(readings).filter((flaw) => !flaw.includes("cuts the legend"))).toEqual([]);
     expect(textOf(readings, "Controllers")).toMatch(
       /^Program Namespace Controller Recommended Period .* run tune unknown /,
+    );
+  });
+
+  test("lists failing objects, newest first, without runs that have ended", { timeout: 300_000 }, async () => {
+    const objects = [
+      ["warning", "KubeadmControlPlane", "workload-eu", "RollingUpdateInProgress", 90_000],
+      ["critical", "Kustomization", "infrastructure", "ReconciliationFailed", 5_400],
+      ["finished", "PipelineRun", "build-x7k2p", "Failed", 400],
+    ] as const;
+    const common = { cluster: "prod-eu", namespace: "flux-system", controller: "kustomize-controller" };
+    await using prometheus = await startHistory([], { groups: [] }, to);
+    await new RemoteWriter(prometheus.url, to, [0]).write(
+      objects.map(([state, object_kind, name, reason, seconds]) => ({
+        labels: {
+          __name__: "stalewatch_object_failing_since_timestamp_seconds",
+          ...common,
+          state,
+          object_kind,
+          name,
+          reason,
+        },
+        at: () => to - seconds,
+      })),
+    );
+    const { readings } = await easel.draw(DASHBOARD, { prometheus: prometheus.url, to, minutes: 60, isUnfolded: true });
+    expect(flawsOf(readings).filter((flaw) => flaw.startsWith("Failing objects"))).toEqual([]);
+    expect(textOf(readings, "Failing objects")).toMatch(
+      /Controller prod-eu critical .* 1 hour .* warning .* 1 day \S+$/,
     );
   });
 

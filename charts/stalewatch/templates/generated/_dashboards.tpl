@@ -1817,7 +1817,7 @@ generated: {
         "panels": [
           {
             "type": "table",
-            "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"For","desc":true}]},
+            "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"For","desc":false}]},
             "fieldConfig": {
               "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No object is known to be failing","min":0},
               "overrides": [
@@ -1832,7 +1832,7 @@ generated: {
                     {"id":"custom.cellOptions","value":{"type":"color-text","wrapText":true}},
                     {"id":"custom.wrapText","value":true},
                     {"id":"unit","value":"string"},
-                    {"id":"mappings","value":[{"type":"value","options":{"critical":{"color":"red"},"warning":{"color":"orange"},"pending":{"color":"yellow"}}}]},
+                    {"id":"mappings","value":[{"type":"value","options":{"critical":{"color":"red"},"warning":{"color":"orange"},"pending":{"color":"yellow"},"info":{"color":"blue"}}}]},
                     {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"}]}},
                   ],
                 },
@@ -1842,7 +1842,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Kind"},
-                  "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":155},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Name"},
@@ -1860,7 +1860,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Reason"},
-                  "properties": [{"id":"custom.minWidth","value":180},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.minWidth","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {"matcher":{"id":"byName","options":"For"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"dtdurations"}]},
                 {
@@ -1870,7 +1870,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":18,"w":24,"h":8},
+            "gridPos": {"x":0,"y":18,"w":24,"h":11},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -1893,7 +1893,7 @@ generated: {
               },
             ],
             "title": "Failing objects",
-            "description": "Needs the sidecar. Custom objects whose status reports a failure, up to 200 of the most recent. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers",
+            "description": "Needs the sidecar. Custom objects whose status reports a failure, newest first, up to 200. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1921,7 +1921,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports store_resource_version","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":27,"w":12,"h":9},
+            "gridPos": {"x":0,"y":30,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -1972,7 +1972,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":12,"y":27,"w":12,"h":9},
+            "gridPos": {"x":12,"y":30,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2052,7 +2052,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":36,"w":24,"h":9},
+            "gridPos": {"x":0,"y":39,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2126,7 +2126,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":45,"w":24,"h":6},
+            "gridPos": {"x":0,"y":48,"w":24,"h":6},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D"]},"alias":"Lag","timeSeries":false}},
@@ -2177,7 +2177,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports wait times","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":51,"w":24,"h":9},
+            "gridPos": {"x":0,"y":54,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2240,7 +2240,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Needs the sidecar","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":60,"w":24,"h":9},
+            "gridPos": {"x":0,"y":63,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2277,7 +2277,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":69,"w":12,"h":9},
+            "gridPos": {"x":0,"y":72,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2339,7 +2339,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":69,"w":12,"h":9},
+            "gridPos": {"x":12,"y":72,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2375,7 +2375,7 @@ generated: {
           },
         ],
         "title": "Which cache is stale, and why?",
-        "gridPos": {"x":0,"y":26,"w":24,"h":1},
+        "gridPos": {"x":0,"y":29,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -2426,7 +2426,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":79,"w":24,"h":8},
+            "gridPos": {"x":0,"y":82,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2470,7 +2470,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeues have fired yet, or no controller reports how late they fire","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":87,"w":24,"h":9},
+            "gridPos": {"x":0,"y":90,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2550,7 +2550,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":96,"w":24,"h":8},
+            "gridPos": {"x":0,"y":99,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #E","Value #F"]},"alias":"Runs are late by","timeSeries":false}},
@@ -2619,7 +2619,7 @@ generated: {
           },
         ],
         "title": "Are the controllers responding on time?",
-        "gridPos": {"x":0,"y":78,"w":24,"h":1},
+        "gridPos": {"x":0,"y":81,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -2633,7 +2633,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":105,"w":12,"h":9},
+            "gridPos": {"x":0,"y":108,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2660,7 +2660,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":105,"w":12,"h":9},
+            "gridPos": {"x":12,"y":108,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2694,7 +2694,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":114,"w":24,"h":9},
+            "gridPos": {"x":0,"y":117,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2721,7 +2721,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":123,"w":24,"h":9},
+            "gridPos": {"x":0,"y":126,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2758,7 +2758,7 @@ generated: {
           },
         ],
         "title": "Are the queues draining?",
-        "gridPos": {"x":0,"y":104,"w":24,"h":1},
+        "gridPos": {"x":0,"y":107,"w":24,"h":1},
       },
       {
         "type": "row",
@@ -2802,7 +2802,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":133,"w":24,"h":8},
+            "gridPos": {"x":0,"y":136,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2869,7 +2869,7 @@ generated: {
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":132,"w":24,"h":1},
+        "gridPos": {"x":0,"y":135,"w":24,"h":1},
       },
     ],
   },
