@@ -29,6 +29,7 @@ import {
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../../lag/index.ts";
 import { type MonitorOptions } from "../../sidecar/index.ts";
 import {
+  type ClusterWithClock,
   findProfiledTypes,
   StatusSchemas,
   lookupTypes,
@@ -118,7 +119,8 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorRes
   const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
   yield { check: "version", ...examineVersion(gitVersion) };
-  yield await examineClock(options);
+  const timed = withClock(cluster, clock);
+  yield await examineClock(timed, options);
 
   const discovered = await new Discovery({ transport: cluster.transport, env: { clock } }).read(signal);
   if (discovered.failure !== undefined) throw discovered.failure as Error;
@@ -126,7 +128,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorRes
   yield* examineTypes(client, discovered, options);
   const limit = await limitOfLag(client, options.namespaces?.[0], signal);
   if (limit !== undefined) yield { check: "lag", ok: true, message: limit };
-  yield* examineMonitoring(client, discovered, options);
+  yield* examineMonitoring(client, discovered, { ...options, clock: timed.clock });
   yield* examineAggregatedApis(client, discovered.types, options);
 }
 
@@ -211,9 +213,11 @@ async function* examineProfiles(
   if (links) yield { check: "coverage", ok: true, ...links };
 }
 
-async function examineClock({ cluster, clock, signal }: DoctorOptions): Promise<DoctorResult> {
+async function examineClock(
+  timed: Pick<ClusterWithClock, "transport" | "clock">,
+  { clock, signal }: DoctorOptions,
+): Promise<DoctorResult> {
   const check = "clock";
-  const timed = withClock(cluster, clock);
   if (!(await readTime(timed, signal))) return skipped(check, "skipped: the API server does not report its time");
   const aheadSeconds = Math.round((timed.clock.now() - clock.now()) / 1_000);
   if (aheadSeconds === 0) return { check, ok: true, message: "agrees with the API server's" };

@@ -49,7 +49,7 @@ export { isExpected } from "./watched/checked-caches.ts";
 export { serverLagOf } from "./watched/server-lag.ts";
 export type { WatchedResource } from "./watched/watched-resources.ts";
 export { type SourceTask, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
-export { linkTypes } from "./links/link-reader.ts";
+export { LinkReader, linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
 export { skipUndecodable } from "./skip-undecodable.ts";
 export { cacheTransformOf } from "./watched/cached-pod.ts";

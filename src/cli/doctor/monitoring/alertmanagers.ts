@@ -22,7 +22,7 @@ import { type ObjectSelector, listAll, matchesSelector, OWN_LABEL, formatSelecto
 import { type DoctorResult, skipped } from "../diagnosis.ts";
 import { type AlertSender, sendsTo, type ClusterApis } from "./destinations.ts";
 import { examineInhibitions } from "./inhibitions.ts";
-import { TAKES_A_WHILE } from "./prometheus.ts";
+import { isBeingPickedUp, TAKES_A_WHILE } from "./prometheus.ts";
 import { type LabelMap, receiversOf } from "./routing.ts";
 
 interface Alertmanager extends KubeObject {
@@ -67,6 +67,8 @@ interface RoutingObjects {
   readonly route: DeepReadonly<KubeObject> | undefined;
   /** The namespace of the route. Undefined if it may not be listed. */
   readonly routeNamespace: DeepReadonly<KubeObject> | undefined;
+  /** Whether the route has only just been created. */
+  readonly isNew: boolean;
 }
 
 /** Checks each Alertmanager that `sender` sends to. `labels` are the ones that every alert carries. */
@@ -95,7 +97,8 @@ export async function* examineAlertmanagers(
     const route = own.find(({ metadata }) => metadata.namespace === alertmanager.metadata.namespace) ?? own[0];
     const routeNamespace = route && (await namespaceOf(route, sources));
     const status = await apis.get("alertmanager", alertmanager, "api/v2/status");
-    yield* examineStatus(status, { alertmanager, route, routeNamespace }, labels);
+    const isNew = route !== undefined && isBeingPickedUp(route, sources.clock.now());
+    yield* examineStatus(status, { alertmanager, route, routeNamespace, isNew }, labels);
   }
 }
 
@@ -152,6 +155,8 @@ function examineRoutes(config: Json, found: RoutingObjects, labels: LabelMap, ti
   }
   const message = `${title} does not route Stalewatch's ${lost.join(" and ")} to any receiver`;
   const broken = diagnoseRoute(found, title);
+  if (!broken && found.isNew && !isLoaded(config, found))
+    return [skipped("receiver", `${title} has not loaded the new route yet, so try again in three minutes`)];
   return [broken ?? { check: "receiver", ok: false, message, remedy: remedyForReceiver(config, found) }];
 }
 
@@ -204,13 +209,16 @@ function failure(message: string, remedy: string): DoctorResult {
   return { check: "route", ok: false, message, remedy };
 }
 
-function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }: RoutingObjects): string {
+function isLoaded(config: Json, { route }: RoutingObjects): boolean {
+  const prefix = route && `${keyOf(route.metadata)}/`;
+  return recordsIn(config["receivers"]).some(({ name }) => prefix && String(name).startsWith(prefix));
+}
+
+function remedyForReceiver(config: Json, found: RoutingObjects): string {
+  const { alertmanager, route, routeNamespace } = found;
   if (!route) return "set monitoring.receiver in the chart, or add a route and a receiver to your own configuration";
   const { namespace = "", name } = route.metadata;
-  const isLoaded = recordsIn(config["receivers"]).some((receiver) =>
-    String(receiver["name"]).startsWith(`${namespace}/${name}/`),
-  );
-  if (isLoaded)
+  if (isLoaded(config, found))
     return `add an integration to the receivers of AlertmanagerConfig ${namespace}/${name} (monitoring.receiver in the chart); ${TAKES_A_WHILE}`;
   const events = shell`kubectl -n ${namespace} events --for alertmanagerconfig/${name}`;
   const selector = formatSelector(alertmanager.spec?.alertmanagerConfigNamespaceSelector ?? {});

@@ -3,6 +3,7 @@
 // A Prometheus names Services, not Alertmanagers. If it reports that it's sending to the IP address of one of an
 // Alertmanager's pods, that settles it. Otherwise we compare the Services' selectors with the pods' labels.
 import type { DeepReadonly, KubeClient, KubeObject, ServedTypes } from "../../../library/kube/index.ts";
+import type { Clock } from "../../../library/base/index.ts";
 import { listAll, type TitledReader } from "../../../sidecar/index.ts";
 import { services } from "../../../lag/targets/index.ts";
 import type { PodApis } from "./pod-apis.ts";
@@ -22,6 +23,7 @@ export interface ClusterApis {
   readonly client: KubeClient;
   readonly served: ServedTypes;
   readonly apis: PodApis;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 

@@ -1,3 +1,4 @@
+import type { Clock } from "../../../library/base/index.ts";
 import type { KubeClient, ServedTypes } from "../../../library/kube/index.ts";
 import { examineSelectors, type SelectedObject, type TitledReader } from "../../../sidecar/index.ts";
 import { type DoctorResult, isFailedCheck, skipped } from "../diagnosis.ts";
@@ -10,6 +11,8 @@ import { sentLabels } from "./sent-labels.ts";
 
 interface MonitoringOptions extends Omit<PodApisOptions, "client"> {
   readonly namespaces?: readonly string[] | undefined;
+  /** The API server's. */
+  readonly clock: Clock;
 }
 
 /** Checks each step of an alert, from the scrape of the sidecar to a receiver. Yields nothing without Prometheus Operator. */
@@ -18,21 +21,21 @@ export async function* examineMonitoring(
   served: ServedTypes,
   options: MonitoringOptions,
 ): AsyncGenerator<DoctorResult> {
-  const { namespaces = [], signal } = options;
+  const { namespaces = [], clock, signal } = options;
   const apis = new PodApis({ ...options, client });
   const objects: Record<"scrape" | "rules", SelectedObject[]> = { scrape: [], rules: [] };
   for (const check of ["scrape", "rules"] as const) {
     for (const { found, ...selection } of await examineSelectors(client, served, check, signal)) {
       yield { ok: selection.remedy === undefined && !selection.skipped, ...selection };
       if (found) objects[check].push(found);
-      if (found?.reader && check === "scrape") yield await examineScrape(found, found.reader, apis);
+      if (found?.reader && check === "scrape") yield await examineScrape(found, found.reader, apis, clock.now());
     }
   }
   for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
     yield { check: "labels", ok: result.remedy === undefined, ...result };
   }
   for (const { reader } of objects.scrape.filter(hasPrometheus).slice(0, 1))
-    yield* await examineOperators(reader, { client, apis, namespaces, signal });
+    yield* await examineOperators(reader, { client, served, apis, namespaces, clock, signal });
   const rules = objects.rules.find(hasPrometheus);
   if (!rules) return;
   const { reader } = rules;
@@ -44,7 +47,7 @@ export async function* examineMonitoring(
   if (isFailedCheck(diagnosis)) return;
   yield* examineRelabeling(reader);
   const labels = await sentLabels(rules, reader, apis);
-  yield* examineAlertmanagers({ reader, hosts }, labels, { client, served, apis, signal });
+  yield* examineAlertmanagers({ reader, hosts }, labels, { client, served, apis, clock, signal });
 }
 
 /** An agent or a Thanos Ruler has no samples to query. */

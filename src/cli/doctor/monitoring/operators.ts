@@ -1,16 +1,18 @@
-// Finds the operators that Prometheus doesn't scrape. An operator is a workload whose pod holds a leader election's Lease.
-import { isRecord, type Json, pluralize, recordsIn } from "../../../library/base/index.ts";
+// Finds the operators that Prometheus doesn't scrape. An operator is a workload whose pod holds a leader election's Lease,
+// or whose role lets it write the status of a particular custom type or group.
+import { type Clock, isRecord, type Json, pluralize, recordsIn } from "../../../library/base/index.ts";
 import {
   type DeepReadonly,
   defineResource,
   type KubeClient,
   type Resource,
   resources,
+  type ServedTypes,
   whyFailed,
 } from "../../../library/kube/index.ts";
 import { nameOf } from "../../../cluster/findings/index.ts";
 import { leaseClassOf } from "../../../cluster/objects/index.ts";
-import { eachNamespace } from "../../../cluster/sources/index.ts";
+import { eachNamespace, LinkReader } from "../../../cluster/sources/index.ts";
 import { isPodOf } from "../../../controllers/index.ts";
 import { listAll, type TitledReader } from "../../../sidecar/index.ts";
 import { type DoctorResult, skipped } from "../diagnosis.ts";
@@ -25,7 +27,9 @@ interface Operator {
 
 interface OperatorsOptions {
   readonly client: KubeClient;
+  readonly served: ServedTypes;
   readonly apis: PodApis;
+  readonly clock: Clock;
   readonly namespaces: readonly string[];
   readonly signal: AbortSignal;
 }
@@ -40,7 +44,7 @@ const workloadTypes: readonly Resource<OperatorWorkload>[] = ["Deployment", "Sta
     version: "v1",
     kind,
     resource: `${kind.toLowerCase()}s`,
-    keep: ["spec.selector", "spec.template.spec.containers"],
+    keep: ["spec.selector", "spec.template.spec.serviceAccountName", "spec.template.spec.containers"],
   }),
 );
 
@@ -59,23 +63,41 @@ export async function examineOperators(
   if (gap !== undefined) return [unchecked(gap)];
   const targets = replies.filter(isRecord).flatMap(({ data }) => (isRecord(data) ? recordsIn(data["result"]) : []));
   const notes = operators.flatMap((operator) => examineOperator(operator, targets, reader) ?? []);
-  const message = `${reader.title} scrapes the ${pluralize(operators.length, "workload")} with a leader election`;
+  const message = `${reader.title} scrapes the ${pluralize(operators.length, "operator")} that Stalewatch has found`;
   return notes.length > 0 ? notes : [{ check, ok: true, message }];
 }
 
-async function findOperators({ client, namespaces, signal }: OperatorsOptions): Promise<readonly Operator[]> {
+async function findOperators(options: OperatorsOptions): Promise<readonly Operator[]> {
+  const { client, namespaces, signal } = options;
+  const accounts = await findStatusWriters(options);
   const operators: Operator[] = [];
   for (const namespace of eachNamespace(namespaces)) {
     const scope = { ...(namespace !== undefined && { namespace }), signal };
     const leases = await listAll(client, resources.leases, scope);
     const holders = leases.flatMap((lease) => (leaseClassOf(lease) === "election" && lease.spec.holderIdentity) || []);
-    if (holders.length === 0) continue;
+    if (holders.length + accounts.size === 0) continue;
+    const isOperator = (workload: Operator): boolean =>
+      accounts.has(accountOf(workload)) || holders.some((holder) => isPodOf(workload, holder));
     for (const type of workloadTypes) {
       const workloads = (await listAll(client, type, scope)).map((object) => ({ kind: type.kind, object }));
-      operators.push(...workloads.filter((workload) => holders.some((holder) => isPodOf(workload, holder))));
+      operators.push(...workloads.filter(isOperator));
     }
   }
   return operators;
+}
+
+/** Returns their service accounts, or none if the roles can't be read. */
+async function findStatusWriters(options: OperatorsOptions): Promise<ReadonlySet<string>> {
+  const { client, served, namespaces, clock, signal } = options;
+  const reader = new LinkReader({ client, namespaces, env: { clock } });
+  const types = served.types.filter(({ hasStatus }) => hasStatus);
+  reader.setTypes(types, served);
+  await reader.refresh(signal);
+  return new Set(Object.values(reader.links.types).flatMap(({ byName, byGroup }) => [...byName, ...byGroup]));
+}
+
+function accountOf({ object: { metadata, spec } }: Operator): string {
+  return `${metadata.namespace}/${spec?.template?.spec?.serviceAccountName}`;
 }
 
 function examineOperator(operator: Operator, targets: readonly Json[], reader: TitledReader): DoctorResult | undefined {

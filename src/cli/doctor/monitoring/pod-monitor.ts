@@ -13,7 +13,9 @@ interface OperatorContainer {
 export interface OperatorWorkload extends KubeObject {
   readonly spec?: {
     readonly selector?: object;
-    readonly template?: { readonly spec?: { readonly containers?: readonly OperatorContainer[] } };
+    readonly template?: {
+      readonly spec?: { readonly serviceAccountName?: string; readonly containers?: readonly OperatorContainer[] };
+    };
   };
 }
 

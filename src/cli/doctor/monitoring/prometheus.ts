@@ -1,4 +1,5 @@
 // Asks a running Prometheus whether it scrapes the sidecar, and whether it sends its alerts to an Alertmanager.
+import type { DeepReadonly, KubeObject } from "../../../library/kube/index.ts";
 import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { quoted } from "../../../cluster/findings/index.ts";
 import type { SelectedObject, TitledReader } from "../../../sidecar/index.ts";
@@ -6,6 +7,12 @@ import { type DoctorResult, skipped } from "../diagnosis.ts";
 import type { PodApis } from "./pod-apis.ts";
 
 export const TAKES_A_WHILE = "a change can take three minutes to take effect";
+const PICKUP_MS = 3 * 60_000;
+
+/** Whether an object is so new that Prometheus Operator may not have picked it up. */
+export function isBeingPickedUp({ metadata }: DeepReadonly<KubeObject>, now: number): boolean {
+  return now - Date.parse(metadata.creationTimestamp ?? "") < PICKUP_MS;
+}
 
 const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
   [/status 40[13]/, "set prometheus.namespace and prometheus.serviceAccount in the chart to match this Prometheus"],
@@ -17,10 +24,12 @@ const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
 ];
 
 export async function examineScrape(
-  { title, resource, object: { metadata } }: SelectedObject,
+  { title, resource, object }: SelectedObject,
   reader: TitledReader,
   apis: PodApis,
+  now: number,
 ): Promise<DoctorResult> {
+  const { metadata } = object;
   const check = "scrape";
   const pool = `${resource === "podmonitors" ? "podMonitor" : "serviceMonitor"}/${metadata.namespace}/${metadata.name}/0`;
   const replies = await apis.getFromShards(
@@ -36,7 +45,8 @@ export async function examineScrape(
   if (targets.some(({ health }) => health === "up"))
     return { check, ok: true, message: `${reader.title} scrapes the sidecar` };
   const down = targets.find(({ health }) => health === "down");
-  if (!down && targets.length > 0) return skipped(check, `${reader.title} has not scraped the sidecar yet`);
+  if (!down && (targets.length > 0 || isBeingPickedUp(object, now)))
+    return skipped(check, `${reader.title} has not scraped the sidecar yet`);
   if (!down) {
     const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus is allowed to list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
     return { check, ok: false, message: `${reader.title} has no target from ${title}`, remedy };

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import { parse, stringify } from "yaml";
 import { describe, expect, it } from "vitest";
-import { systemClock, type Transport } from "../../../../src/library/base/index.ts";
+import { systemClock, type Transport, VirtualClock } from "../../../../src/library/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../../src/library/kube/index.ts";
 import { type DoctorResult, isFailedCheck, summarize } from "../../../../src/cli/doctor/index.ts";
 import { examineMonitoring } from "../../../../src/cli/doctor/monitoring/monitoring.ts";
@@ -50,6 +50,10 @@ interface Installation {
   readonly activeAlertmanagers: readonly object[];
   /** The only container of the Deployment shop/widgets, whose pod holds a Lease. */
   readonly operator?: object;
+  /** The type that the role of shop/web names. Its pod holds no Lease. */
+  readonly statusOfWeb?: string;
+  /** The age of the objects. */
+  readonly minutesOld?: number;
   /** The result of a query for `up`. */
   readonly up?: readonly object[];
   /** What Alertmanager has loaded. */
@@ -121,6 +125,7 @@ function install(cluster: EmbeddedCluster, installation: Installation): void {
     cluster.objects.create(resources.pods, { metadata: { ...main, name, labels }, status });
   }
   if (installation.operator) addOperator(cluster, installation.operator);
+  if (installation.statusOfWeb) allowStatus(cluster, installation.statusOfWeb);
   if (forbidden) cluster.forbid({ resource: forbidden });
 }
 
@@ -131,7 +136,7 @@ function addOperator(cluster: EmbeddedCluster, container: object): void {
   cluster.register(deployments);
   cluster.register({ ...deployments, kind: "StatefulSet", resource: "statefulsets" });
   for (const name of ["widgets", "web"]) {
-    const template = { spec: { containers: [{ name: "manager", ...container }] } };
+    const template = { spec: { serviceAccountName: name, containers: [{ name: "manager", ...container }] } };
     const spec = { selector: { matchLabels: { app: name } }, template };
     cluster.objects.create(deployments, { metadata: { namespace: "shop", name }, spec });
   }
@@ -144,6 +149,19 @@ function addOperator(cluster: EmbeddedCluster, container: object): void {
       renewTime: "2026-01-01T01:00:00.000000Z",
     },
   });
+}
+
+function allowStatus(cluster: EmbeddedCluster, resource: string): void {
+  cluster.register({ group: "example.com", version: "v1", kind: "Site", resource: "sites" });
+  const rbac = { group: "rbac.authorization.k8s.io", version: "v1", namespaced: false };
+  const roles = { ...rbac, kind: "ClusterRole", resource: "clusterroles" };
+  const bindings = { ...rbac, kind: "ClusterRoleBinding", resource: "clusterrolebindings" };
+  for (const type of [roles, bindings]) cluster.register(type);
+  const metadata = { name: "web" };
+  const rules = [{ apiGroups: ["example.com"], resources: [resource], verbs: ["update"] }];
+  cluster.objects.create(roles, { metadata, rules });
+  const subjects = [{ kind: "ServiceAccount", namespace: "shop", name: "web" }];
+  cluster.objects.create(bindings, { metadata, roleRef: { kind: "ClusterRole", name: "web" }, subjects });
 }
 
 /** Responses for the pods of Prometheus and Alertmanager. */
@@ -177,7 +195,9 @@ async function diagnoses(change: Partial<Installation>): Promise<DoctorResult[]>
   const transport = withPodApis(cluster.transport(), installation);
   const { signal } = new AbortController();
   const served = await new Discovery({ transport }).read(signal);
-  const options = { cluster: { transport }, signal };
+  const clock = new VirtualClock();
+  clock.now = () => Date.now() + (installation.minutesOld ?? 10) * 60_000;
+  const options = { cluster: { transport }, clock, signal };
   const found = await Array.fromAsync(examineMonitoring(new KubeClient({ transport }), served, options));
   expect(JSON.stringify(found)).not.toContain(SECRET_URL);
   return found;
@@ -217,6 +237,8 @@ describe("the way of an alert", () => {
   it.each<[string, Partial<Installation>, DoctorResult["check"][], string]>([
     ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods is running"],
     ["the first scrape is to come", { targets: [{ scrapePool: POOL, health: "unknown" }] }, ["scrape"], "yet"],
+    ["the monitor is new", { targets: [], minutesOld: 2 }, ["scrape"], "yet"],
+    ["the route is new", { config: NOT_LOADED, minutesOld: 2 }, ["receiver"], "yet"],
     ["a shard does not run", { prometheus: { shards: 2 }, targets: [] }, ["scrape"], "only 1 of its 2 shards"],
     ["another one scrapes", { otherPrometheus: { serviceMonitorSelector: {} } }, ["scrape", "rules"], "monitoring/a"],
     ["a Secret relabels", { prometheus: { additionalAlertRelabelConfigs: { key: "a" } } }, ["alerting"], "or drop"],
@@ -254,7 +276,7 @@ const endpointFor = async (operator) => parse((await results({ operator }))[0].v
 
 describe("an operator", () => {
   it("that Prometheus scrapes needs nothing", async () => {
-    const message = `${PROMETHEUS} scrapes the 1 workload with a leader election`;
+    const message = `${PROMETHEUS} scrapes the 1 operator that Stalewatch has found`;
     expect(await results({ operator: {}, up: [target("1")] })).toEqual([{ check: "operators", ok: true, message }]);
   });
 
@@ -265,6 +287,14 @@ describe("an operator", () => {
     const operator = { args: ["--metrics-bind-address=127.0.0.1:8080"] };
     const message = expect.stringContaining(text);
     expect(await results({ operator, up })).toEqual([{ check: "operators", ok: true, note: true, message }]);
+  });
+
+  it.each([
+    ["sites/status", "no target for the pods of Deployment shop/web"],
+    ["others/status", "scrapes the 1 operator"],
+  ])("without a Lease that may write %s leads to: %s", async (statusOfWeb, text) => {
+    const found = await results({ operator: {}, up: [target("1")], statusOfWeb });
+    expect(found).toMatchObject([{ message: expect.stringContaining(text) }]);
   });
 
   it("with a named port gets a PodMonitor that Prometheus selects", async () => {
