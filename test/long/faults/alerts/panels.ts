@@ -19,7 +19,8 @@ const OF_OTHER_PROGRAMS =
   /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
 
 /** Matches the queries that show a line only for failures. */
-const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"/;
+const OF_FAILURES =
+  /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"|_object_failing_/;
 
 /** The queries of a panel, without those that each give one kind of row in a column. Quick tests cause each kind. */
 function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {
@@ -43,6 +44,7 @@ const EMPTY_IF_HEALTHY = new Set([
   "Failed requests",
   "Errors and retries",
   "All stale caches",
+  "Failing objects",
   "Failed runs of frequent work",
 ]);
 

@@ -49,6 +49,7 @@ const ROWS: Patterns = {
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
   ...each("RATE", OF_LIBRARY),
   [PROGRAMS]: `TEXT( | TEXT){0,3}${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Restarts: "COUNT", Lag: "TIME", Skips: "RATE" })}`,
+  "Failing objects": "(critical|warning|pending|info)( | WORD){2,4} | For: TIME( | WORD)?",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
@@ -107,7 +108,7 @@ const HEALTHY: Patterns = {
   [WORST]: "Healthy | .*\n",
   [FINDINGS]: "",
   "Failed runs of frequent work": "ROWS",
-  "All stale caches": "",
+  ...each("", ["All stale caches", "Failing objects"]),
   // A resync may be in the queue. Any other row has names and numbers, but no status.
   [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?(WORD( | [a-z-]+)?( | [A-Z][a-z]+: .*)?\n)+",
   Resyncs: among("shop-operator | orders | Objects: 100 | Work per resync: TIME | Period: 20 s"),
