@@ -72,7 +72,8 @@ function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boole
   // Whether the alert notifies also depends on the alerts that inhibit it.
   const all = rules.map((rule) => evaluated.find((other) => nameOf(other) === nameOf(rule)) ?? rule);
   const file = { groups: [{ name: "mutant", rules: all }] };
-  return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2] + 5), expected);
+  const ends = [ruleCase.minutes, ...Object.values(ruleCase.timed ?? {})].map(([, , resolves]) => resolves);
+  return isDeepStrictEqual(alertsIn(scenarios, file, Math.max(...ends) + 5), expected);
 }
 
 /** The value of an alert shows only in its text. */

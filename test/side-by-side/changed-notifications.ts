@@ -86,6 +86,12 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
     ],
   },
   {
+    kind: "one notification fewer",
+    reason: "A program that exits as an outage of the whole cluster begins now shares the API server's page.",
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS],
+    scenarios: ["StalewatchControllerDown differs if it dies as an outage of the whole cluster begins"],
+  },
+  {
     kind: "no notification",
     reason:
       "A count of failed lists no longer makes a process a program. The scenario has no other sign of one, while a real sidecar exports its work queues even if every list fails.",

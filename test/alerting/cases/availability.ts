@@ -26,6 +26,15 @@ function expired(lease: string): Series {
 
 const RUNS: Changes = { up: { value: 1 }, workers: { value: 1 } };
 
+/** The sidecar and a kubelet lose the API server this many seconds after the operator's last scrape, which is in minute 4. */
+function outageAfter(seconds: number): Changes {
+  const unreachable = series("stalewatch_api_server_unreachable_seconds", {}, 0, 0);
+  return {
+    outage: { ...unreachable, valueAt: (minute) => Math.max(0, 60 * (minute - 4) - seconds) },
+    kubelet: { ...series("rest_client_requests_total", { job: "kubelet", code: "<error>" }, 20, 0), from: 7 },
+  };
+}
+
 export const downCase: RuleCase = {
   alert: ALERT,
   series: {
@@ -124,6 +133,8 @@ export const downCase: RuleCase = {
       ALERT,
       UNREACHABLE,
     ],
+    "it dies as an outage of the whole cluster begins": [outageAfter(179), UNREACHABLE],
+    "it died 3 minutes before that outage": [outageAfter(180), ALERT, UNREACHABLE],
     "it runs without answering": [{ ...RUNS, finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
   },
 };
