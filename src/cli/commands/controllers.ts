@@ -26,7 +26,6 @@ import { controllerListing } from "../tables/controller.ts";
 import { controllersListing } from "../tables/controllers.ts";
 import { isUnreadLog, unreadByName, unreadTypesAndLogs } from "../controller-gaps.ts";
 import { controllersEvidence } from "../../reports/index.ts";
-import { querySidecar } from "../clients/sidecar.ts";
 import { withLogsOfUser } from "../sidecar-logs.ts";
 import { note } from "../terminal.ts";
 import { fileFlags } from "../flags/files.ts";
@@ -127,6 +126,7 @@ async function fromSidecar(settings: ControllersSettings, { signal }: Context): 
   const namespaces = namespacesOf(settings);
   const query = new URLSearchParams(namespaces.map((name): [string, string] => ["namespace", name])).toString();
   const path = query === "" ? "controllers" : `controllers?${query}`;
+  const { querySidecar } = await import("../clients/sidecar.ts"); // a dump needs no HTTP client
   const report = await querySidecar<ControllersReport>(path, "controllers", settings, signal);
   const unwatched = namespaces
     .filter((name) => report.namespaces?.includes(name) === false)

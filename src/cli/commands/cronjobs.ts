@@ -7,7 +7,6 @@ import { cronJobsEvidence } from "../../reports/index.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
 import { cronJobNameOf, notFound } from "../named-job.ts";
-import { querySidecar } from "../clients/sidecar.ts";
 import { unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
@@ -68,6 +67,7 @@ async function fromSidecar(settings: CronJobsSettings, { signal }: Context): Pro
   const { selector } = settings;
   const namespaces = namespacesOf(settings);
   const path = selector === undefined ? "cronjobs" : `cronjobs?selector=${encodeURIComponent(selector)}`;
+  const { querySidecar } = await import("../clients/sidecar.ts"); // a dump needs no HTTP client
   const sent = await querySidecar<CronJobsReport>(path, "cronJobs", settings, signal);
   const cronJobs = sent.cronJobs.filter(({ namespace }) => isInNamespaces(namespaces, namespace));
   return { ...sent, cronJobs, unread: unreadBySidecar(sent, namespaces) };

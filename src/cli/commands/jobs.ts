@@ -41,7 +41,6 @@ import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { ownerListing } from "../tables/owner.ts";
 import { podListing } from "../tables/pod.ts";
-import { querySidecar } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
 import { unreadBySidecar } from "../unread.ts";
 import type { Question, QuestionSettings } from "../question.ts";
@@ -190,6 +189,7 @@ function fromSidecar(settings: Request, context: Context): Promise<JobsReport> {
 }
 
 async function askSidecarOnce(settings: Request, { signal }: Context): Promise<JobsReport> {
+  const { querySidecar } = await import("../clients/sidecar.ts"); // a dump needs no HTTP client
   const sent = await querySidecar<JobsReport>(pathOf(settings), "findings", settings, signal);
   return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
 }

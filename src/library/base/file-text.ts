@@ -12,7 +12,7 @@ export function decoderFor([first, second]: Uint8Array): TextDecoder {
 
 /** Ends lines with "\n", and removes the byte order marks of files that `cat` has joined. A final CR stays, because its LF may follow. */
 export function withPlainLines(text: string): string {
-  return text.replaceAll(/\r\n|\r(?!$)/g, "\n").replaceAll("\uFEFF", "");
+  return (text.includes("\r") ? text.replaceAll(/\r\n|\r(?!$)/g, "\n") : text).replaceAll("\uFEFF", "");
 }
 
 /** Decodes a whole file. Invalid bytes become U+FFFD. */

@@ -10,12 +10,19 @@ const CLOCK = String.raw`(\d{2}:\d{2})(?:(:\d{2})(\.\d+)?)?`;
 /** Go prints the name of the zone after its offset. */
 const ZONE = String.raw`(Z|UTC|GMT)|([+-]\d{2})(?::?(\d{2}))?(?: [A-Z]{3,5}| [+-]\d{2,4})?`;
 const TIME = new RegExp(`^${DATE}(?:[T ]${CLOCK}(?: ?(?:${ZONE}))?)?$`, "i");
+/** A time as the API server writes it, on a day that every month has. A dump has several of these in each object. */
+const USUAL_TIME = /^\d{4}-\d\d-(?:[01]\d|2[0-8])T\d\d:\d\d:\d\dZ$/;
 
 /**
  * Parses RFC 3339 and its usual variants, such as "2026-01-02 03:04:05 UTC", "2026-01-02T03:04Z" and "2026-01-02 03:04:05 +0200". Returns
  * "impossible" for a time that has the right form but does not exist, such as on June 31, and undefined for any other text.
  */
 export function parseTime(text: string): ParsedTime | "impossible" | undefined {
+  const usual = USUAL_TIME.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(usual) ? parseAnyTime(text) : { ms: usual, lacks: undefined };
+}
+
+function parseAnyTime(text: string): ParsedTime | "impossible" | undefined {
   const [, date, day, clock, seconds = ":00", fraction = "", utc, hours, minutes = "00"] =
     TIME.exec(text.trim().replaceAll(/\s+/g, " ")) ?? [];
   if (date === undefined) return undefined;

@@ -37,9 +37,11 @@ export class UidRepairer {
    */
   readonly #holders: Map<string, ObjectName> = new Map();
   readonly #shared: Set<string> = new Set();
+  #isDetached = false;
 
-  /** Repairs the UIDs in the JSON in place. Returns true if the object's own UID was not usable. */
-  repair(kind: string, json: Json): boolean {
+  /** Repairs the UIDs in the JSON in place. Returns true if the object's own UID was not usable. For `isDetached`, see `FileObject`. */
+  repair(kind: string, json: Json, isDetached: boolean): boolean {
+    this.#isDetached = isDetached;
     const { metadata, involvedObject } = json;
     if (!isRecord(metadata) || typeof metadata["name"] !== "string" || isManifest(json)) return false;
     const own = { ...objectNameIn(metadata, ""), kind };
@@ -51,14 +53,19 @@ export class UidRepairer {
     return isLost;
   }
 
+  /** Returns a value that doesn't keep the text of the file in memory. */
+  #copy<T>(value: T): T {
+    return this.#isDetached ? value : structuredClone(value);
+  }
+
   #repairObject(metadata: Json, name: ObjectName): boolean {
     const key = nameKey(name);
     const usable = this.#usable(metadata, name);
     // Nothing refers to an Event.
-    if (usable !== undefined && name.kind !== "Event") this.#uids.set(structuredClone(key), structuredClone(usable));
+    if (usable !== undefined && name.kind !== "Event") this.#uids.set(this.#copy(key), this.#copy(usable));
     if (usable !== undefined) return false;
     const uid = this.#uids.get(key) ?? key;
-    if (uid === key && name.kind !== "Event") this.#lost.add(structuredClone(key));
+    if (uid === key && name.kind !== "Event") this.#lost.add(this.#copy(key));
     Object.assign(metadata, { uid });
     return true;
   }
@@ -67,19 +74,19 @@ export class UidRepairer {
     const key = nameKey(name);
     const usable = this.#lost.has(key) ? undefined : this.#usable(reference, name);
     if (usable === undefined) Object.assign(reference, { uid: this.#uids.get(key) ?? key });
-    else if (!this.#uids.has(key)) this.#uids.set(structuredClone(key), structuredClone(usable));
+    else if (!this.#uids.has(key)) this.#uids.set(this.#copy(key), this.#copy(usable));
   }
 
   #usable({ uid }: Json, name: ObjectName): string | undefined {
     if (typeof uid !== "string" || uid === "") return undefined;
     if (REAL_UID.test(uid)) return uid;
     const holder = this.#holders.get(uid);
-    if (!holder) this.#holders.set(structuredClone(uid), structuredClone(name));
+    if (!holder) this.#holders.set(this.#copy(uid), this.#copy(name));
     if (!holder || nameKey(holder) === nameKey(name)) return uid;
     // An owner reference doesn't say whether the owner is namespaced, so this may be the same cluster-scoped object.
     if (!this.#shared.has(uid) && holder.kind === name.kind && holder.name === name.name && holder.namespace === "")
       return uid;
-    this.#shared.add(structuredClone(uid));
+    this.#shared.add(this.#copy(uid));
     return undefined;
   }
 }

@@ -47,6 +47,8 @@ export interface DumpOrigin {
   readonly isDeleted: boolean;
   /** Why the state of the object is unknown, such as a status that was cut. */
   readonly damage?: string | undefined;
+  /** See `FileObject`. */
+  readonly isDetached?: boolean;
 }
 
 /** A file on disk or in an archive, or standard input. */
@@ -78,6 +80,8 @@ interface DumpPosition {
   readonly line: number;
   /** The object is in a DELETED event. */
   readonly isDeletion?: boolean;
+  /** See `FileObject`. */
+  readonly isDetached: boolean;
 }
 
 interface DecodedItem<T> {
@@ -218,7 +222,7 @@ export class Dump {
       this.#addUnread(file, parsed.line, parsed.problem);
       return this.#notes.syntax.add(file, parsed.line, parsed.problem);
     }
-    const position = { file, line: parsed.line };
+    const position = { file, line: parsed.line, isDetached: parsed.isDetached === true };
     try {
       if (!this.#defer(parsed)) this.#add(position, parsed.json, parsed.list, 0);
     } catch (error) {
@@ -304,17 +308,22 @@ export class Dump {
 
   #addObject(position: DumpPosition, itemType: ItemType, json: Json): void {
     const { apiVersion, kind } = itemType;
-    const { file, line } = position;
+    const { file, line, isDetached } = position;
     const name = safeName(json);
     this.#hasObjects = true;
     this.times.addWrites(file, json);
     const type = this.#types.find(apiVersion, kind);
     const isCut = lacksStatus(itemType, json);
-    if (this.#identities.repair(kind, json) && type) this.note(file, line, NO_UID, oneLine(`${kind} ${name}`));
+    if (this.#identities.repair(kind, json, isDetached) && type)
+      this.note(file, line, NO_UID, oneLine(`${kind} ${name}`));
     if (position.isDeletion && isRecord(json["metadata"])) this.#deleted.add(json["metadata"]["uid"]);
     const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
     const damage = !isDeleted && isCut ? NO_STATUS : undefined;
-    const problem = this.#digests?.add({ file, isDeleted, damage }, { ...groupVersionOf(apiVersion), kind }, json);
+    const problem = this.#digests?.add(
+      { file, isDeleted, damage, isDetached },
+      { ...groupVersionOf(apiVersion), kind },
+      json,
+    );
     // `#keep` has the same notes for its types.
     if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${name}`));
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
@@ -377,7 +386,7 @@ export class Dump {
 
   #keptFields(position: DumpPosition, resource: Resource, json: Json): unknown {
     if (!resource.shape) return json;
-    return keptFields(resource.shape, json, {
+    const kept = keptFields(resource.shape, json, {
       onEllipsis: () => this.noteUnread(position.file, position.line, SHORTENED),
       onTypo: (key, field) =>
         this.noteUnread(position.file, position.line, `has the unknown key ${oneLine(key)}: did you mean ${field}?`),
@@ -385,6 +394,8 @@ export class Dump {
       onMissingZone: (field) => this.#noteAt(position, `${field} has no time zone, and is read as UTC`),
       onInvalidTime: (field) => this.#noteAt(position, `${field} is not a time, and is ignored`),
     });
+    // The copy doesn't keep the text of the file in memory.
+    return position.isDetached ? kept : JSON.parse(JSON.stringify(kept));
   }
 
   #observeTime(position: DumpPosition, field: string, ms: number): void {

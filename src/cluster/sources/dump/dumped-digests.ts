@@ -112,7 +112,7 @@ export class DumpedDigests {
   }
 
   /** Returns what is known of an object, and notes what is not. */
-  #read(dumped: DumpedType, { file, damage }: DumpOrigin, json: Json): Digest | undefined {
+  #read(dumped: DumpedType, { file, damage, isDetached }: DumpOrigin, json: Json): Digest | undefined {
     const { type } = dumped;
     const result = this.#decoder.read(dumped.resource, json);
     const why = "why" in result ? result.why : damage;
@@ -123,7 +123,7 @@ export class DumpedDigests {
     }
     if ("why" in result) return void this.#undecodable.add(dumped);
     // Copy the digest, because its substrings would otherwise keep the file's text in memory.
-    const whole = structuredClone(result.object) as Digest;
+    const whole = (isDetached ? result.object : structuredClone(result.object)) as Digest;
     return damage === undefined ? whole : this.#usablePart(dumped, whole);
   }
 

@@ -10,6 +10,8 @@ export interface FileObject {
   readonly line: number;
   /** Fields of the List that contains the object. Those after `items` are added when the parser gets to them. */
   readonly list?: unknown;
+  /** It comes from `JSON.parse`. Otherwise its strings are slices, each of which keeps a chunk of the file in memory. */
+  readonly isDetached?: boolean;
 }
 
 /** Text that cannot be parsed. The reader continues after it if possible. */
@@ -52,12 +54,21 @@ export function isRecording(start: string): boolean {
   return /^\s*\{[ \t]*"at"\s*:/.test(decodeText(Buffer.from(start, "latin1")));
 }
 
+export interface BodyLines {
+  readonly text: string;
+  readonly count: number;
+}
+
 /** Parses one section of a file, and passes on each object as soon as it is complete. */
 export interface ObjectParser {
   /** Whether this line starts a section in another format. */
   endsBefore(line: string): boolean;
   /** Adds a line including its "\n", or part of a line. */
   add(piece: string): void;
+  /** Whether the last token was the opening brace of a top-level object, or of an item in a list. */
+  readonly isAtObjectStart?: boolean;
+  /** Offers the whole lines between that brace and the closing one. Returns false if they must go through `add`. */
+  addBody?(lines: BodyLines): boolean;
   end(): void;
 }
 

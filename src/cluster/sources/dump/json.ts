@@ -1,9 +1,10 @@
 import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
-import { messageOf } from "../../../library/base/index.ts";
+import { isRecord, type Json, messageOf, parseJson } from "../../../library/base/index.ts";
 import { MAX_DEPTH } from "../../expressions/index.ts";
 import {
   ELLIPSIS,
+  type BodyLines,
   MAX_OBJECT_LENGTH,
   MAX_VALUES,
   type ObjectParser,
@@ -30,7 +31,8 @@ const BARE_ELLIPSIS = new RegExp(String.raw`^\s*(?:"[^"]*": )?${ELLIPSIS},?\s*$`
  *
  * The output of `kubectl get pods -A -o json` can be hundreds of megabytes, so we only hold one item at a time. An item
  * that exceeds a limit is skipped, and the others are still read. After invalid JSON, the rest of the section is lost,
- * but the objects before it are kept, and the problem has a line number.
+ * but the objects before it are kept, and the problem has a line number. Valid objects of an ordinary size can bypass the
+ * tokenizer (`addBody`), because `JSON.parse` is several times as fast.
  */
 export class JsonParser implements ObjectParser {
   readonly #onParsed: (parsed: Parsed) => void;
@@ -65,6 +67,19 @@ export class JsonParser implements ObjectParser {
     }
   }
 
+  get isAtObjectStart(): boolean {
+    return this.#tokenize !== undefined && this.#objects.isAtObjectStart;
+  }
+
+  addBody({ text, count }: BodyLines): boolean {
+    // Each value takes at least one character, so a shorter text is within the limits on size.
+    const json = text.length < MAX_VALUES - 2 ? parseJson(`{${text}}`) : undefined;
+    if (!isRecord(json) || !isOrdinary(json, MAX_DEPTH)) return false;
+    const isList = this.#objects.depth === 1 && ITEM_KEYS.values().some((key) => Array.isArray(json[key]));
+    if (!isList) this.#objects.addParsed(json, count);
+    return !isList;
+  }
+
   end(): void {
     if (this.#tokenize && this.#objects.depth > 0)
       this.#fail("is truncated: it ends in the middle of an object or list");
@@ -84,6 +99,15 @@ export class JsonParser implements ObjectParser {
     this.#tokenize = undefined;
     this.#onParsed({ line: this.#objects.line, problem });
   }
+}
+
+/** Whether a value has at most this many levels, and no number such as 1e999, which JSON can't write back. */
+function isOrdinary(value: unknown, levels: number): boolean {
+  if (typeof value !== "object" || value === null) return typeof value !== "number" || Number.isFinite(value);
+  if (levels === 0) return false;
+  if (Array.isArray(value)) return value.every((item) => isOrdinary(item, levels - 1));
+  for (const key in value) if (!isOrdinary((value as Json)[key], levels - 1)) return false;
+  return true;
 }
 
 /**
@@ -108,6 +132,7 @@ class ObjectAssembler {
   /** Depth of the current list's items. Infinity outside of a list. */
   #itemDepth = Number.POSITIVE_INFINITY;
   #key = "";
+  #lastToken: Token["name"] | undefined;
   /** The value at the top level, unless it is a list, or the current item. */
   #value: LimitedValue | undefined;
   /** Fields of the list so far. */
@@ -125,8 +150,19 @@ class ObjectAssembler {
     if (piece.endsWith("\n")) this.line += 1;
   }
 
+  get isAtObjectStart(): boolean {
+    return this.#value?.tokens === 1 && this.#lastToken === "startObject";
+  }
+
+  /** Takes the object that has just started, and the number of lines before its closing brace. */
+  addParsed(json: unknown, lines: number): void {
+    this.#value?.setParsed(json);
+    this.line += lines;
+  }
+
   #add(token: Token): void {
     const { name } = token;
+    this.#lastToken = name;
     if (name === "endObject" || name === "endArray") this.depth -= 1;
     else this.#start(token);
     if (this.depth < this.#itemDepth) this.#itemDepth = Number.POSITIVE_INFINITY;
@@ -167,7 +203,8 @@ class LimitedValue {
   /** The assembler, or the problem if the value exceeds a limit. */
   #assembler: Assembler | string = new Assembler();
   #length = 0;
-  #tokens = 0;
+  tokens = 0;
+  #parsed: unknown;
 
   constructor(line: number, depth: number) {
     this.#line = line;
@@ -175,7 +212,7 @@ class LimitedValue {
   }
 
   addText(length: number, escapes: number): void {
-    this.#tokens += escapes;
+    this.tokens += escapes;
     this.#length += length;
     if (this.#length > MAX_OBJECT_LENGTH && typeof this.#assembler !== "string") this.#assembler = TOO_LONG;
   }
@@ -184,13 +221,18 @@ class LimitedValue {
   add(token: Token, depth: number): void {
     if (typeof this.#assembler === "string") return;
     this.#assembler.consume(token);
-    this.#tokens += 1;
+    this.tokens += 1;
     if (depth - this.depth > MAX_DEPTH) this.#assembler = TOO_DEEP;
-    else if (this.#tokens > MAX_VALUES) this.#assembler = TOO_MANY_VALUES;
+    else if (this.tokens > MAX_VALUES) this.#assembler = TOO_MANY_VALUES;
+  }
+
+  setParsed(json: unknown): void {
+    this.#parsed = json;
   }
 
   parsed(): Parsed {
     const [line, assembler] = [this.#line, this.#assembler];
+    if (this.#parsed !== undefined) return { line, json: this.#parsed, isDetached: true };
     return typeof assembler === "string" ? { line, problem: assembler } : { line, json: assembler.current };
   }
 }

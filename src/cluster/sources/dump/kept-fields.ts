@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json, parseTime } from "../../../library/base/index.ts";
+import { getOrCreate, isRecord, parseTime } from "../../../library/base/index.ts";
 import type { Field, Shape } from "../../../library/kube/index.ts";
 import { ELLIPSIS } from "./format.ts";
 import { isTypoOf, lettersOf } from "./spelling.ts";
@@ -17,44 +17,48 @@ export interface FieldListener {
   onInvalidTime(field: string): void;
 }
 
-const FIELDS_BY_LETTERS: Map<readonly Field[], ReadonlyMap<string, Field>> = new Map();
+/** What a key in an object of some shape means: its field, or else the fields that it may be a misspelling of. */
+type Meaning = Field | readonly string[];
+
+/** Objects of one type have the same few keys. The limit is for a file that makes up new ones. */
+const MEANINGS: Map<readonly Field[], Map<string, Meaning>> = new Map();
+const MAX_KEYS = 200;
+const MAX_KEY_LENGTH = 100;
 
 const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 
 /**
- * Copies from an object in a dump the fields that its decoder reads (`shape`), and writes times as the API does. The copy does not keep the
- * text of the file in memory. Reports misspelled keys and ellipses, which the decoder would ignore.
+ * Picks from an object in a dump the fields that its decoder reads (`shape`), and writes times as the API does. Reports
+ * misspelled keys and ellipses, which the decoder would ignore.
  */
-export function keptFields(shape: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
-  const kept = pickFields(shape, json, listener);
-  return kept === undefined ? undefined : (JSON.parse(JSON.stringify(kept)) as unknown);
-}
-
-function pickFields({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
+export function keptFields({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   if (!isRecord(json)) return json;
   const kept: Record<string, unknown> = {};
-  const byLetters = getOrCreate(
-    FIELDS_BY_LETTERS,
-    fields,
-    () => new Map(fields.map((field) => [lettersOf(field.name), field])),
-  );
-  for (const [key, value] of Object.entries(json)) {
+  const meanings = getOrCreate(MEANINGS, fields, () => new Map<string, Meaning>());
+  for (const key of Object.keys(json)) {
+    const value = json[key];
     if (value === undefined || value === null) continue;
-    const field = fields.find(({ name }) => name === key);
-    if (!field) reportTypo(key, json, byLetters, listener);
-    else if (field.type !== "string" && isEllipsis(value)) listener.onEllipsis();
-    else kept[field.name] = pickField(field, value, listener);
+    const meaning = meanings.get(key) ?? learn(key, fields, meanings);
+    if (!("name" in meaning)) {
+      for (const name of meaning) if (!(name in json)) listener.onTypo(key, name);
+    } else if (meaning.type !== "string" && isEllipsis(value)) listener.onEllipsis();
+    else kept[meaning.name] = pickField(meaning, value, listener);
   }
   for (const { name, summary } of fields) if (summary) kept[name] ??= summary.of(json[summary.from]);
   return kept;
 }
 
+function learn(key: string, fields: readonly Field[], meanings: Map<string, Meaning>): Meaning {
+  const meaning = fields.find(({ name }) => name === key) ?? similarFields(lettersOf(key), fields);
+  if (meanings.size < MAX_KEYS && key.length < MAX_KEY_LENGTH) meanings.set(key, meaning);
+  return meaning;
+}
+
 /** A custom resource, whose fields have no number, may have keys of any spelling. */
-function reportTypo(key: string, json: Json, byLetters: ReadonlyMap<string, Field>, listener: FieldListener): void {
-  const letters = lettersOf(key);
-  for (const [meant, { name, number }] of byLetters) {
-    if ((letters === meant || isTypoOf(letters, meant)) && number !== 0 && !(name in json)) listener.onTypo(key, name);
-  }
+function similarFields(letters: string, fields: readonly Field[]): readonly string[] {
+  return fields
+    .filter(({ name, number }) => number !== 0 && (letters === lettersOf(name) || isTypoOf(letters, lettersOf(name))))
+    .map(({ name }) => name);
 }
 
 const ONLY_ELLIPSIS = new RegExp(`^${ELLIPSIS}$`);
@@ -68,8 +72,8 @@ function pickField(field: Field, value: unknown, listener: FieldListener): unkno
   const { shape } = field;
   if (field.type === "time" || field.type === "microTime") return pickTime(field.name, value, listener);
   if (!shape || field.summary) return value;
-  if (!field.repeated) return pickFields(shape, value, listener);
-  return Array.isArray(value) ? value.map((item: unknown) => pickFields(shape, item, listener)) : value;
+  if (!field.repeated) return keptFields(shape, value, listener);
+  return Array.isArray(value) ? value.map((item: unknown) => keptFields(shape, item, listener)) : value;
 }
 
 function pickTime(field: string, value: unknown, listener: FieldListener): string | undefined {

@@ -15,7 +15,7 @@ import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
 import { isRecording, type Recording } from "./format.ts";
 import type { OpenLog } from "./marked-logs.ts";
 import { SectionParser } from "./sections.ts";
-import { textPieces } from "./text.ts";
+import { textChunks } from "./text.ts";
 
 export interface DumpOptions extends DumpSettings {
   /** Files, directories and archives. "-" is standard input. */
@@ -243,10 +243,10 @@ const BINARY = /^[^]{0,64}[\0-\u0008\u000e-\u001a]/;
 
 async function readFile(file: DumpFile, bytes: Bytes, dump: Dump, openLog: OpenLog): Promise<void> {
   const { name } = file;
-  const text = textPieces(bytes);
+  const text = textChunks(bytes);
   dump.startFile(file);
   try {
-    const { start, pieces } = await peek(text);
+    const { start, chunks } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
     if (BINARY.test(start))
       return dump.noteWithRemedy(name, `is a binary file, or UTF-16 without a byte order mark: ${dump.remedy}`);
@@ -256,7 +256,11 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump, openLog: OpenL
       dump.remedy,
       openLog,
     );
-    for await (const batch of pieces) for (const piece of batch) sections.add(piece);
+    try {
+      for await (const chunk of chunks) sections.add(chunk);
+    } finally {
+      sections.flush();
+    }
     sections.end();
   } finally {
     await text.return();
@@ -280,25 +284,25 @@ async function* withProgress(file: DumpInput, dump: Dump, { onProgress, signal }
   }
 }
 
-type TextBatches = AsyncGenerator<readonly string[], void, void>;
+type TextChunks = AsyncGenerator<string, void, void>;
 
-/** The most batches that `peek` reads, because a file can consist of whitespace. */
+/** The most chunks that `peek` reads, because a file can consist of whitespace. */
 const MAX_PEEKED = 16;
 
-/** Returns the first lines that are not whitespace, and all pieces including them. */
-async function peek(batches: TextBatches): Promise<{ readonly start: string; readonly pieces: TextBatches }> {
-  const read: (readonly string[])[] = [];
+/** Returns the first lines that are not whitespace, and all chunks including them. */
+async function peek(text: TextChunks): Promise<{ readonly start: string; readonly chunks: TextChunks }> {
+  const read: string[] = [];
   let start = "";
   while (start === "" && read.length < MAX_PEEKED) {
-    const next = await batches.next();
+    const next = await text.next();
     if (next.done) break;
-    if (next.value.length > 0) read.push(next.value);
-    start = next.value.join("").trimStart();
+    if (next.value !== "") read.push(next.value);
+    start = next.value.trimStart();
   }
-  return { start, pieces: chained(read, batches) };
+  return { start, chunks: chained(read, text) };
 }
 
-async function* chained(read: readonly (readonly string[])[], rest: TextBatches): TextBatches {
+async function* chained(read: readonly string[], rest: TextChunks): TextChunks {
   yield* read;
   yield* rest;
 }
