@@ -40,7 +40,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   let cluster: RealCluster;
   let proxy: DelayingProxy;
   let prometheus: Prometheus;
-  /** The first Prometheus, which has all scrapes. */
+  /** Has all scrapes, and no rules. `tune` would refuse to advise while the alerts of earlier tests keep firing. */
   let history: Prometheus;
   let controller: Daemon;
   let folder: string;
@@ -56,7 +56,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     symlinkSync(join(packedProduct().project, "node_modules"), join(folder, "node_modules"));
     await startPrometheus();
-    history = prometheus;
+    history = stack.use(await Prometheus.start({ rules: { groups: [] }, config: scrapeJobs({ reports: address }) }));
   }, 200_000);
   afterAll(() => stack.disposeAsync());
 

@@ -74,8 +74,8 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     await pod.whenReady(isReady);
     expect(await doctorProblems()).toEqual([
       expect.stringMatching(OTHER_TYPES),
-      expect.stringContaining("servicemonitors"),
-      expect.stringContaining("prometheusrules"),
+      expect.stringMatching(NO_PROMETHEUS),
+      expect.stringMatching(NO_PROMETHEUS),
     ]);
   });
 

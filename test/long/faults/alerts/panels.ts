@@ -14,9 +14,9 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
   (text) => JSON.parse(text) as Dashboard,
 );
 
-/** Matches the queries that need a metric that only some programs have. Quick tests cover them. */
+/** Matches the queries that need native histograms, or a metric that only some programs have. Quick tests cover them. */
 const OF_OTHER_PROGRAMS =
-  /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
+  />= 0 unless \w+_count|stale_sync_timeouts|consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES =
