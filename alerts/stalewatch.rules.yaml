@@ -589,7 +589,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not responding{{ range query
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not doing its work{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,

@@ -103,7 +103,7 @@ export const controllerFindingCases: readonly RuleCase[] = [
     },
     minutes: [6, 40, 46],
     labels: { severity: "critical", program, program_id: idOf(program) },
-    summary: "kube-controller-manager is not responding",
+    summary: "kube-controller-manager is not doing its work",
     description:
       "deployment: No response since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {
