@@ -1035,16 +1035,17 @@ spec:
             or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
             or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
         # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-        # than the threshold. The library decides what is stalled. If its reason often clears on its own, as after
-        # an API server restart, the state must first last for several minutes, in a process that Prometheus already
-        # knew 4 minutes ago.
+        # than the threshold. The library decides what is stalled. A failed scrape is only bridged once the stall
+        # has lasted 3 minutes, because a crashing process may show it just once. If the reason often clears on its
+        # own, as after an API server restart, the state must first last for several minutes, in a process that
+        # Prometheus already knew 4 minutes ago.
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
               (
                 (
                   last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
-                  or last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s]) == 1
+                  or (stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1 or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1 and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s]))
                 ) unless on (cluster, namespace, job, instance, resource) (
                   last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
                   unless on (cluster, namespace, job, instance, resource) (

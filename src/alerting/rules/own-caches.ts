@@ -53,7 +53,7 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
   const signs = `(
   (
     ${last(LONGEST_WAIT)} > $threshold
-    or ${recent(BROKEN)} == 1${unlessExcused(threshold, range)}
+    or (${BROKEN} == 1 or min_over_time(${BROKEN}[3m]) == 1 and ${recent(BROKEN)})${unlessExcused(threshold, range)}
   ) unless on (${CACHE}) (
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
     unless on (${CACHE}) (
@@ -104,7 +104,7 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   for: "1m",
   heldBy: [CLUSTER_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "The library decides what is stalled. If its reason often clears on its own, as after an API server restart, the state must first last for several minutes, in a process that Prometheus already knew 4 minutes ago.",
+  why: "The library decides what is stalled. A failed scrape is only bridged once the stall has lasted 3 minutes, because a crashing process may show it just once. If the reason often clears on its own, as after an API server restart, the state must first last for several minutes, in a process that Prometheus already knew 4 minutes ago.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,

@@ -61,6 +61,10 @@ export const stalledWatchCase: RuleCase = {
     "One of the controller's writes has not reached its cache for 5m 1s. The controller is waiting for it, or acting on stale objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
+    "it heals after one scrape, and the next one fails": reported("silent", {
+      until: 6,
+      isLost: (minute) => minute === 6,
+    }),
     "the API server is away for 8 minutes": reported("unreachable", { until: 13 }),
     "a write waits for it all that time": { ...reported("unreachable", { until: 13 }), wait: { until: 13 } },
     "a proxy answers in its place": reported("server_error", { until: 13 }),

@@ -37,11 +37,6 @@ const WITH_LOST_SCRAPES: Readonly<Record<string, readonly string[]>> = {
   "StalewatchWatchFailing fires if 6 lists fail in 10 minutes": [],
   "StalewatchStaleSkips fires if one wait ends in 3 minutes": [],
   "StalewatchDown does not fire if a restart takes 8 minutes": ["StalewatchDown"],
-  // The last known state counts until a scrape succeeds, so a brief stall lasts long enough to page.
-  "StalewatchWatchLagging fires if the cache is stalled between two changes": [
-    "StalewatchWatchLagging",
-    "StalewatchWatchStalled with an interruption",
-  ],
 };
 
 function withLosses(ruleCase: RuleCase): Scenario[] {
