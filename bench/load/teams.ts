@@ -71,6 +71,42 @@ async function addRun(api: Api, cronJob: Owner, team: number, run: number): Prom
   });
 }
 
+/** Adds a Job without an owner, whose pod is running. Returns a function that lets both succeed. */
+export async function addRunningJob(api: Api, name: string): Promise<() => Promise<void>> {
+  const startedAt = new Date().toISOString();
+  const template = templateOf(0);
+  const status = { startTime: startedAt, active: 1, ready: 1 };
+  const job = await create(api, `${BATCH}/jobs`, { metadata: { name }, spec: { template }, status });
+  const statusesOf = (state: object): object[] =>
+    template.spec.containers.map((one) => ({ name: one.name, image: one.image, state }));
+  const labels = { "batch.kubernetes.io/controller-uid": job.uid, "batch.kubernetes.io/job-name": name };
+  const conditions = [{ type: "Ready", status: "True", lastTransitionTime: startedAt }];
+  await create(api, `${CORE}/pods`, {
+    metadata: { name, labels, ownerReferences: [job] },
+    spec: { ...template.spec, nodeName: "node-0" },
+    status: {
+      phase: "Running",
+      startTime: startedAt,
+      conditions,
+      containerStatuses: statusesOf({ running: { startedAt } }),
+    },
+  });
+  return async () => {
+    const finishedAt = new Date().toISOString();
+    const containerStatuses = statusesOf({ terminated: { exitCode: 0, reason: "Completed", startedAt, finishedAt } });
+    await api.patch(`${CORE}/pods/${name}/status`, {
+      status: { phase: "Succeeded", conditions: null, containerStatuses },
+    });
+    const ended = ["SuccessCriteriaMet", "Complete"].map((type) => ({
+      type,
+      status: "True",
+      lastTransitionTime: finishedAt,
+    }));
+    const result = { active: 0, ready: 0, succeeded: 1, completionTime: finishedAt, conditions: ended };
+    await api.patch(`${BATCH}/jobs/${name}/status`, { status: result });
+  };
+}
+
 interface Draft {
   readonly metadata: { readonly name: string; readonly [field: string]: unknown };
   readonly spec: object;

@@ -78,7 +78,11 @@ export function withOtherNamespaces<A extends ReportBase>(report: A, settings: S
 export async function listOne(
   type: Resource,
   namespace: string | undefined,
-  { cluster, timeoutMs: ms, signal }: Pick<ScopeOptions, "cluster" | "timeoutMs" | "signal">,
+  {
+    cluster,
+    timeoutMs: ms,
+    signal,
+  }: Pick<ScopeOptions, "timeoutMs" | "signal"> & { cluster: Pick<Cluster, "server" | "transport"> },
 ): Promise<void> {
   const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` });
   await withTimeout({ clock: systemClock, ms, signal, timeoutError: () => apiTimeout(cluster) }, async (limited) => {

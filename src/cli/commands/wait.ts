@@ -6,7 +6,6 @@
 import { constants } from "node:os";
 import { resolveEnv } from "../../library/base/index.ts";
 import { signalBehind, stopOnSignals } from "../../library/controller/index.ts";
-import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, UsageError } from "../errors.ts";
 import {
@@ -22,7 +21,6 @@ import { splitPaths } from "../flags/lists.ts";
 import { namespacesFlag } from "../flags/names.ts";
 import { selectorFlags } from "../flags/selection.ts";
 import { openCluster } from "../open-cluster.ts";
-import { listOne } from "../own-namespace.ts";
 import { note } from "../terminal.ts";
 import { CannotStartError, type Child, startChild } from "../wait/command/child.ts";
 import { targetOf, withConnectionOf } from "../wait/command/connection.ts";
@@ -205,8 +203,6 @@ async function inCluster(
   const { names } = selection;
   const context = { cluster, terminal, signal, env: resolveEnv({ clock: cluster.clock }) };
   const namespace = await selectedNamespace(selection, { fallback: cluster.namespace, requestTimeoutMs }, context);
-  // A cache would retry a wrong address or a missing permission forever.
-  await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
   return await wait({ ...settings, names, namespace, requestTimeoutMs }, context);
 }
 

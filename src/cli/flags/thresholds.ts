@@ -1,6 +1,5 @@
 import { omitUndefined, oneLine, parseDuration } from "../../library/base/index.ts";
-import { allChecks } from "../../checks/index.ts";
-import type { ThresholdRule, ThresholdRules } from "../../cluster/findings/index.ts";
+import { CHECK_IDS, type ThresholdRule, type ThresholdRules } from "../../cluster/findings/index.ts";
 import { parseLabelSelector } from "../../library/kube/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import type { Flag, ParseContext } from "./definition.ts";
@@ -60,7 +59,7 @@ function ruleOf(entry: Entry): ThresholdRule {
 
 function checkOf(entry: Entry): string {
   const id = entry.required("check");
-  const ids: readonly string[] = allChecks.map((check) => check.id);
+  const ids: readonly string[] = CHECK_IDS;
   if (ids.includes(id)) return id;
   throw unknownName(`${entry.where}: unknown check`, id, ids, "run stalewatch explain to list all checks");
 }

@@ -4,6 +4,7 @@ import { type DeepReadonly, type Job, type Pod, resources } from "../../library/
 import type { Finding, ThresholdRules } from "../../cluster/findings/index.ts";
 import { KeptLogs } from "../../cluster/logs/index.ts";
 import type { Triage } from "../../jobs/index.ts";
+import { listOne } from "../own-namespace.ts";
 import { type AwaitedJobs, haveSucceeded, isScheduledRun } from "./awaited-jobs.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import type { WaitContext, WaitRequest } from "./request.ts";
@@ -11,6 +12,8 @@ import { needsDiagnosis, NO_EARLY_WARNING } from "./problems.ts";
 import { isFilterable, SelectedWatch } from "./selected-watch.ts";
 
 const FIRST_LIST_POLL_MS = 10;
+/** A watch that has listed within this time shows that we have access, which saves a request and its connection. */
+const PROMPT_LIST_MS = 1_000;
 const HAND_OVER_POLL_MS = 100;
 /** Two working watches agree within this time. After it, we trust the one whose health is measured. */
 const AGREE_MS = 5_000;
@@ -79,15 +82,16 @@ export class WaitSources {
     const { logs } = this;
     const { cluster, env, signal } = this.#context;
     if (logs) this.#tasks.start((stop) => logs.run({ signal: stop }));
-    if (isFilterable(this.#request)) {
-      const handlers = { onJob: this.#onJob, onPod: this.#onPod };
-      const selected = (this.#selected = new SelectedWatch({ ...this.#request, ...handlers, cluster, env }));
-      this.#tasks.start((stop) => selected.run({ signal: stop }));
-      if ((await this.#hasListed(selected)) && haveSucceeded(this.#awaited.list())) return;
-      await this.#startTriage(selected);
-    }
-    const isListed = this.#selected && (await this.#hasListed(this.#selected));
-    await this.widenIf(isListed ? needsDiagnosis : "always");
+    const { namespace, requestTimeoutMs: timeoutMs } = this.#request;
+    const options = { ...this.#request, onJob: this.#onJob, onPod: this.#onPod, cluster, env };
+    const selected = (this.#selected = isFilterable(options) ? new SelectedWatch(options) : undefined);
+    if (selected) this.#tasks.start((stop) => selected.run({ signal: stop }));
+    // A cache would retry a wrong address or a missing permission forever.
+    if (!(await this.#hasListed(PROMPT_LIST_MS)))
+      await listOne(resources.jobs, namespace, { cluster, timeoutMs, signal });
+    if ((await this.#hasListed(timeoutMs)) && haveSucceeded(this.#awaited.list())) return;
+    if (selected) await this.#startTriage(selected);
+    await this.widenIf((await this.#hasListed(timeoutMs)) ? needsDiagnosis : "always");
     signal.throwIfAborted();
   }
 
@@ -98,10 +102,11 @@ export class WaitSources {
     this.#watchPods();
   }
 
-  /** Waits for the first lists. Returns false if one fails, or takes too long. */
-  async #hasListed(selected: SelectedWatch): Promise<boolean> {
+  /** Waits for the first filtered lists. Returns false if there are none, if one fails, or at this time since the start. */
+  async #hasListed(limitMs: number): Promise<boolean> {
     const { signal, env } = this.#context;
-    const untilMs = this.startedAt + this.#request.requestTimeoutMs;
+    const [selected, untilMs] = [this.#selected, this.startedAt + limitMs];
+    if (!selected) return false;
     while (!selected.isSettled && !selected.isInadequate && env.clock.monotonic() < untilMs)
       if (!(await pause(env.clock, FIRST_LIST_POLL_MS, signal))) signal.throwIfAborted();
     return selected.isSettled;

@@ -1,11 +1,10 @@
 import { sleep } from "../../library/base/index.ts";
+import { EXIT } from "../errors.ts";
 import { note } from "../terminal.ts";
 import { AwaitedJobs, haveSucceeded } from "./awaited-jobs.ts";
 import { LOOK_INTERVAL_MS, Observer } from "./observer.ts";
 import type { WaitContext, WaitRequest } from "./request.ts";
-import { withLogsOf } from "./logs.ts";
 import type { Look } from "./progress.ts";
-import { exitCodeOf, report } from "./report.ts";
 import { isStuckForGood, type JobState } from "./steps.ts";
 
 /** Follows Jobs until all have succeeded, one cannot succeed, or the time is over. Returns the exit code. Rejects after an abort. */
@@ -18,7 +17,9 @@ export function waitForJobs(request: WaitRequest, context: WaitContext): Promise
 export async function awaitResult(observer: Observer, request: WaitRequest, context: WaitContext): Promise<number> {
   const { namespace, timeoutMs } = request;
   const last = await lastLook(observer, request, context);
-  if (haveSucceeded(last.jobs)) return exitCodeOf(last.jobs);
+  if (haveSucceeded(last.jobs)) return EXIT.success;
+  // Loaded on demand, because most waits have nothing to report.
+  const [{ withLogsOf }, { exitCodeOf, report }] = await Promise.all([import("./logs.ts"), import("./report.ts")]);
   const jobs = await withLogsOf(last.jobs, observer.keptLogs, request, context);
   report({ jobs, namespace, timeoutMs: isHopeless(jobs, request) ? undefined : timeoutMs }, context.terminal);
   return exitCodeOf(jobs);

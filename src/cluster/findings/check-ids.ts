@@ -1,58 +1,62 @@
+/** Sorted. A flag can validate an id with this list, without loading the checks. */
+export const CHECK_IDS = [
+  "admission-denied",
+  "container-config",
+  "crash-loop",
+  "cronjob-suspended",
+  "deadline-ignored",
+  "eviction-loop",
+  "failure-not-recorded",
+  "image-pull",
+  "index-failed",
+  "indexes-blocked",
+  "init-container",
+  "job-deletion-blocked",
+  "job-failed",
+  "job-ignored",
+  "job-not-created",
+  "job-recreated",
+  "kueue-inadmissible",
+  "kueue-quota-leak",
+  "kueue-suspended",
+  "long-running",
+  "manager-inactive",
+  "missed-runs",
+  "missing-job",
+  "multikueue-sync",
+  "name-conflict",
+  "no-answer",
+  "no-pods",
+  "no-progress",
+  "no-success",
+  "object-failing",
+  "orphan-finalizer",
+  "owner-deletion-blocked",
+  "owner-status",
+  "pod-not-terminating",
+  "pod-replacement",
+  "queued",
+  "quota-exceeded",
+  "run-blocked",
+  "run-overdue",
+  "service-account-missing",
+  "sidecar-not-exiting",
+  "stale-active-jobs",
+  "stale-lock",
+  "stale-status",
+  "success-not-recorded",
+  "success-overdue",
+  "suspended",
+  "too-many-jobs",
+  "too-many-pods",
+  "tracking-finalizer",
+  "ttl-ignored",
+  "uncounted-pods",
+  "unkillable-process",
+  "unschedulable",
+  "volume-mount",
+  "write-loop",
+] as const;
+
 /** Names a check in findings, metrics, thresholds and silences. A released id never changes. */
-export type CheckId =
-  | "admission-denied"
-  | "container-config"
-  | "crash-loop"
-  | "cronjob-suspended"
-  | "deadline-ignored"
-  | "eviction-loop"
-  | "failure-not-recorded"
-  | "image-pull"
-  | "index-failed"
-  | "indexes-blocked"
-  | "init-container"
-  | "job-deletion-blocked"
-  | "job-failed"
-  | "job-ignored"
-  | "job-not-created"
-  | "job-recreated"
-  | "kueue-inadmissible"
-  | "kueue-quota-leak"
-  | "kueue-suspended"
-  | "long-running"
-  | "manager-inactive"
-  | "missed-runs"
-  | "missing-job"
-  | "multikueue-sync"
-  | "name-conflict"
-  | "no-answer"
-  | "no-pods"
-  | "no-progress"
-  | "no-success"
-  | "object-failing"
-  | "orphan-finalizer"
-  | "owner-deletion-blocked"
-  | "owner-status"
-  | "pod-not-terminating"
-  | "pod-replacement"
-  | "queued"
-  | "quota-exceeded"
-  | "run-blocked"
-  | "run-overdue"
-  | "service-account-missing"
-  | "sidecar-not-exiting"
-  | "stale-active-jobs"
-  | "stale-lock"
-  | "stale-status"
-  | "success-not-recorded"
-  | "success-overdue"
-  | "suspended"
-  | "too-many-jobs"
-  | "too-many-pods"
-  | "tracking-finalizer"
-  | "ttl-ignored"
-  | "uncounted-pods"
-  | "unkillable-process"
-  | "unschedulable"
-  | "volume-mount"
-  | "write-loop";
+export type CheckId = (typeof CHECK_IDS)[number];

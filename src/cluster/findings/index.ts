@@ -5,7 +5,7 @@
 //
 // Start with finding.ts. page/ has the parts that the status page needs in the browser.
 export * as changes from "./changes.ts";
-export type { CheckId } from "./check-ids.ts";
+export { CHECK_IDS, type CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export * from "./labels.ts";
 export * from "./log.ts";

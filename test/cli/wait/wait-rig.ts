@@ -4,6 +4,8 @@ import type { Child } from "../../../src/cli/wait/command/child.ts";
 import type { WaitRequest } from "../../../src/cli/wait/request.ts";
 // `wait` loads these on demand, which must not take any time on a virtual clock.
 import "../../../src/cli/wait/diagnosis.ts";
+import "../../../src/cli/wait/logs.ts";
+import "../../../src/cli/wait/report.ts";
 import "../../../src/cli/wait/triage.ts";
 import { waitForJobs } from "../../../src/cli/wait/wait.ts";
 import { resolveEnv, seededRandom, type Transport } from "../../../src/library/base/index.ts";

@@ -1,12 +1,4 @@
-import {
-  Deadline,
-  type Env,
-  messageOf,
-  omitUndefined,
-  resolveEnv,
-  StalewatchError,
-  withTimeout,
-} from "../../../library/base/index.ts";
+import { Deadline, type Env, messageOf, omitUndefined, resolveEnv, withTimeout } from "../../../library/base/index.ts";
 import {
   Availability,
   type Cluster,
@@ -24,6 +16,7 @@ import {
 } from "../../../library/kube/index.ts";
 import { isWatchCacheBehind } from "../../../lag/index.ts";
 import { followScheduleWrites, type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
+import { apiTimeout } from "../api-timeout.ts";
 import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { SavedSource } from "../saved-source.ts";
@@ -316,13 +309,4 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
 
 function asFieldValue(text: string): string {
   return text.replaceAll(/[\\,=]/g, String.raw`\$&`);
-}
-
-export function apiTimeout({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
-  if (!Availability.of(transport).hasResponded) {
-    const remedy = "check it and the network, or increase --request-timeout";
-    return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} did not respond in time`, remedy);
-  }
-  const remedy = "increase --request-timeout, or select fewer objects with --namespace";
-  return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);
 }
