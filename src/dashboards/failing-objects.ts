@@ -38,7 +38,7 @@ export const failingObjects: PanelSpec = {
       grows: true,
       links: [{ title: "Read its message", statusPath: "/?show=objects&q={{name}}" }],
     },
-    { heading: "Reason", label: "reason", width: 200, grows: true },
+    { heading: "Reason", label: "reason", width: 190, grows: true },
     { heading: "For", width: 100 },
     { heading: "Controller", label: "controller", width: 130 },
   ],

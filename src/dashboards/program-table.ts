@@ -50,7 +50,11 @@ function worst(series: string): string {
 const MEASURED_LAG = `${LOWER_BOUND} * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
     stalewatch_target_program_info{${CLUSTER}, program_id!=""} or ALERTS{${CLUSTER}, alertname=~"StalewatchCache.+"})`;
 
-const ERROR_SHARE = `${rateOf(RECONCILES, `${CONTROLLER}, result="error"`, "result")}
+const ERRORS = rateOf(RECONCILES, `${CONTROLLER}, result="error"`, "result");
+
+/** A healthy controller often has conflicts, so they're left out where a library counts them. */
+const ERROR_SHARE = `(clamp_min(${ERRORS} - ${rateOf("stalewatch_reconcile_conflicts_total", CLUSTER)}, 0)
+  or ${ERRORS})
   / clamp_min(${rateOf(RECONCILES, CLUSTER, "result")}, 1e-9)`;
 
 /** The default threshold of StalewatchReconcileErrors. */
@@ -60,7 +64,7 @@ export const programTable: PanelSpec = {
   type: "table",
   title: "Programs, worst first",
   description:
-    "One row for each program. Status and cause come from Stalewatch's alerts and the sidecar's findings: red is critical, orange is a warning, and yellow hasn't lasted long enough to fire. A blank status only means that neither has reported anything. For a runbook, run: stalewatch explain ALERT. Numbers show the worst replica, controller or cache over the last 5 minutes, and restarts cover an hour. Errors include conflicts. Click a program to see its graphs.",
+    "One row for each program. Status and cause come from Stalewatch's alerts and the sidecar's findings: red is critical, orange is a warning, and yellow hasn't lasted long enough to fire. A blank status only means that neither has reported anything. For a runbook, run: stalewatch explain ALERT. Numbers show the worst replica, controller or cache over the last 5 minutes, and restarts cover an hour. Without a Stalewatch library, errors include conflicts. Click a program to see its graphs.",
   unit: "s",
   noValue:
     "No controller is visible. Check the data source and the filters, that Prometheus scrapes your controllers, and that it has loaded Stalewatch's rules.",

@@ -155,6 +155,13 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
     expect(Object.keys(row).filter((heading) => /Status|Cause|Lag|Skips/.test(heading))).toEqual([]);
   });
 
+  it("doesn't count the conflicts that a library reports as errors", () => {
+    const { labels, ...failed } = errors(5);
+    const conflicts = { ...failed, metric: "stalewatch_reconcile_conflicts_total", labels: { ...labels, result: "" } };
+    expect(rows(plain("shop", {}, errors(5)))).toMatchObject([{ Errors: 0.2 }]);
+    expect(rows(plain("shop", {}, errors(5), conflicts))).toMatchObject([{ Errors: 0 }]);
+  });
+
   it("has no rows for the API server, a kubelet, or a dead target that was never an operator", () => {
     const queues = ["autoregister", "DynamicCABundle-client-ca"].map((name) => {
       return steady("workqueue_adds_total", { ...ORDERS, instance: name, name }, 1);

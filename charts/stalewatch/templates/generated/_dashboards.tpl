@@ -1566,7 +1566,7 @@ generated: {
           },
         ],
         "title": "Programs, worst first",
-        "description": "One row for each program. Status and cause come from Stalewatch's alerts and the sidecar's findings: red is critical, orange is a warning, and yellow hasn't lasted long enough to fire. A blank status only means that neither has reported anything. For a runbook, run: stalewatch explain ALERT. Numbers show the worst replica, controller or cache over the last 5 minutes, and restarts cover an hour. Errors include conflicts. Click a program to see its graphs.",
+        "description": "One row for each program. Status and cause come from Stalewatch's alerts and the sidecar's findings: red is critical, orange is a warning, and yellow hasn't lasted long enough to fire. A blank status only means that neither has reported anything. For a runbook, run: stalewatch explain ALERT. Numbers show the worst replica, controller or cache over the last 5 minutes, and restarts cover an hour. Without a Stalewatch library, errors include conflicts. Click a program to see its graphs.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1630,7 +1630,7 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "max by ({{ $.clusterLabel }}, program_id) ((sum without (result) (rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", result=\"error\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))\n  / clamp_min(sum without (result) (rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])), 1e-9))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program_id) group by ({{ $.clusterLabel }}, namespace, job, instance, program_id) (instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}))",
+            "expr": "max by ({{ $.clusterLabel }}, program_id) (((clamp_min(sum without (result) (rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", result=\"error\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])) - rate(stalewatch_reconcile_conflicts_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]), 0)\n  or sum without (result) (rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", controller=~\"$controller\", result=\"error\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])))\n  / clamp_min(sum without (result) (rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])), 1e-9))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program_id) group by ({{ $.clusterLabel }}, namespace, job, instance, program_id) (instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}))",
             "refId": "K",
             "instant": true,
             "format": "table",
@@ -1860,7 +1860,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Reason"},
-                  "properties": [{"id":"custom.minWidth","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.minWidth","value":190},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {"matcher":{"id":"byName","options":"For"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"dtdurations"}]},
                 {
@@ -3248,7 +3248,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.width","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.minWidth","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Controller"},
