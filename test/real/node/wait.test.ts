@@ -80,6 +80,14 @@ describe("stalewatch wait", () => {
       expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/job-failed[^]*Next:/) });
     });
 
+    test("with 10 and the cause at a failure that a TTL of 0 removes at once", async ({ expect }) => {
+      const namespace = await createNamespace("removed");
+      using wait = startWait(namespace);
+      await wait.printed("not created yet");
+      await namespace.createJob("migrate", { spec: { backoffLimit: 0, ttlSecondsAfterFinished: 0 }, script: "exit 3" });
+      expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/Why: .*code 3/) });
+    });
+
     test("with 10 at a missing image", async ({ expect }) => {
       const namespace = await createNamespace("image");
       await namespace.createJob("migrate", { ...UNSCHEDULED, main: { image: `${BUSYBOX}:v9` } });
