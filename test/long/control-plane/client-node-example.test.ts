@@ -40,7 +40,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   let cluster: RealCluster;
   let proxy: DelayingProxy;
   let prometheus: Prometheus;
-  /** Has all scrapes, and no rules. `tune` would refuse to advise while the alerts of earlier tests keep firing. */
+  /** Has no rules, and begins after the last restart, because `tune` doesn't advise during a cache alert or a crash loop. */
   let history: Prometheus;
   let controller: Daemon;
   let folder: string;
@@ -56,7 +56,6 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     symlinkSync(join(packedProduct().project, "node_modules"), join(folder, "node_modules"));
     await startPrometheus();
-    history = stack.use(await Prometheus.start({ rules: { groups: [] }, config: scrapeJobs({ reports: address }) }));
   }, 200_000);
   afterAll(() => stack.disposeAsync());
 
@@ -187,6 +186,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     start("node resyncing.ts", "shop");
     // StalewatchStaleSkips keeps firing, so the next tests need a Prometheus that has not seen the skips.
     await startPrometheus();
+    history = stack.use(await Prometheus.start({ rules: { groups: [] }, config: scrapeJobs({ reports: address }) }));
     await whenAbove(120, "stalewatch_reconciles_total", { result: "unchanged" });
     expect(await firing()).toEqual([]);
   }, 250_000);
