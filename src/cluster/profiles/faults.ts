@@ -9,6 +9,7 @@ import {
   AT_WORK,
   conditionsIn,
   conditionsOf,
+  HEALTH,
   isError,
   isUnhealthy,
   mapIn,
@@ -41,7 +42,8 @@ export function faultIn(json: Json): Fault | undefined {
   // Some controllers only ever append conditions, so an error from before the object became ready is over.
   const isOver = (one: ParsedCondition): boolean => one.status === "True" && (one.at ?? Infinity) < (ready?.at ?? 0);
   const error = all.find((one) => isError(one) && !isOver(one)) ?? (isReady ? undefined : all.find(hasErrorReason));
-  if (error) return faultOf(error, true);
+
+  if (error) return faultOf(error, !isPartInProgress(error, json));
   const unhealthy = all.find(isUnhealthy);
   const field = errorFieldIn(json, isReady);
   if (field) return { ...field, ...(unhealthy && { message: unhealthy.message, at: unhealthy.at }) };
@@ -52,6 +54,11 @@ export function faultIn(json: Json): Fault | undefined {
   const hasSummary = isReady || own.some((one) => one.status === "True" && /^(?:Available|Healthy)$/.test(one.type));
   const unready = all.find((one) => (isUnhealthy(one) || (!hasSummary && isUnready(one))) && !isExcused(one));
   return unready ? faultOf(unready, false) : badHealthIn(status);
+}
+
+/** While Cluster API provisions a cluster, its probe fails as a matter of course, which says nothing about the operator. */
+function isPartInProgress(condition: ParsedCondition, json: Json): boolean {
+  return !isError(condition) && !HEALTH.test(condition.type) && workIn(json) !== undefined;
 }
 
 /**

@@ -17,6 +17,7 @@ function failing(name: string, created: string, message = `pods "${name}-0" is f
 
 const wrapped = (cause: string) => `${"plan failed in the runner, ".repeat(5)}${cause}${", see its log".repeat(12)}`;
 const failedCondition = (since: string) => ({ ...condition("Failed", "True", since, "FailedJobs"), message: "failed" });
+const failedProbe = { ...condition("RemoteProbe", "False", "10m", "ProbeFailed"), message: "No connection yet" };
 const threeOld = (status: object) => three(status, { created: "15d" }).map(writtenLongAgo);
 
 function writtenLongAgo(object) {
@@ -66,6 +67,7 @@ describe("objects that fail alike", () => {
     ["long messages differ in a number", NAMES.map((name, at) => failing(name, "10m", wrapped(`port ${at}`)))],
     ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
     ["a newer one is ready, but most fail", [...others, failing("third", "10m"), widget("fourth", { created: "5m" })]],
+    ["a part fails after the provisioning", three({ phase: "Provisioned", conditions: [failedProbe] })],
     ["a phase shows it", three({ phase: "Failed", message: "no license" })],
   ])("are a warning if %s", async (_, items) => {
     expect((await rowOf(...items)).finding?.reason).toBe("ObjectsFail");
@@ -79,6 +81,7 @@ describe("objects that fail alike", () => {
     ["they have a completionTimestamp", three({ phase: "Failed", completionTimestamp: ago("10m") })],
     ["they have a stoppedAt", three({ phase: "failed", stoppedAt: ago("10m") })],
     ["they have a terminalState", three({ phase: "Failed", terminalState: "Failed" })],
+    ["a part fails during the provisioning", three({ phase: "Provisioning", conditions: [failedProbe] })],
     ["they have ended", three({ phase: "Failed", message: "no license", finishedAt: ago("10m") })],
   ])("are only quoted if %s", async (_, items) => {
     expect(await rowOf(...items)).toMatchObject({ finding: null, why: expect.stringMatching(/^The 3 newest/) });
