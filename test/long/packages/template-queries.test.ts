@@ -23,7 +23,7 @@ function metricsPage(): string {
   });
   return [
     'stalewatch_check_threshold_seconds{check="image-pull"} 300',
-    `stalewatch_check_start_timestamp_seconds ${now - 3_600}`,
+    `stalewatch_installed_timestamp_seconds ${now - 3_600}`,
     ...findings.flat(),
     "",
   ].join("\n");
