@@ -738,11 +738,13 @@ spec:
               . }}{{ else }}-A{{ end }}
         # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
         # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
+        # It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the
+        # first sample.
         - record: instance:stalewatch_internal_restart:timestamp
           expr: |-
-            max by (cluster, namespace, job, instance, pod) (
-              process_start_time_seconds and timestamp(process_start_time_seconds) - process_start_time_seconds > 300 < 900
-              and changes(process_start_time_seconds[30m]) > 0
+            -max by (cluster, namespace, job, instance, pod) (
+              process_start_time_seconds > min_over_time(process_start_time_seconds[30m])
+              and timestamp(process_start_time_seconds) - process_start_time_seconds > 300 < 900
               and on (cluster, namespace, job, instance) (
                 instance:stalewatch_internal_program:info and on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
               )
@@ -754,7 +756,7 @@ spec:
         - alert: StalewatchControllerRestarting
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
-              (changes(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))
+              (resets(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))
                 * on (cluster, namespace, job, instance, pod) group_left (program, program_id) instance:stalewatch_internal_program:info
             ) >= 3
           for: 1m

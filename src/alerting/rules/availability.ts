@@ -75,9 +75,10 @@ const controllerRestarting: AlertRule = {
   records: {
     [RESTARTS]: `# The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just lost the
 # API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
-max by (${INSTANCE}, pod) (
-  ${START} and timestamp(${START}) - ${START} > 300 < 900
-  and changes(${START}[30m]) > 0
+# It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the first sample.
+-max by (${INSTANCE}, pod) (
+  ${START} > min_over_time(${START}[30m])
+  and timestamp(${START}) - ${START} > 300 < 900
   and on (${INSTANCE}) (
     ${NAMES} and on (${WORKLOAD}) ${OPERATORS}
   )
@@ -85,7 +86,7 @@ max by (${INSTANCE}, pod) (
 unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]) > 0`,
   },
   expr: `max by (${ABOUT_PROGRAM}) (
-  (changes(${RESTARTS}[6h]) + 1 and last_over_time(${RESTARTS}[2h]))
+  (resets(${RESTARTS}[6h]) + 1 and last_over_time(${RESTARTS}[2h]))
     * on (${INSTANCE}, pod) group_left (program, program_id) ${NAMES}
 ) >= $threshold`,
   threshold: { value: 3, unit: "count" },

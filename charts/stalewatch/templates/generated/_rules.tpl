@@ -640,11 +640,11 @@ generated: {
         },
         {
           "record": "instance:stalewatch_internal_restart:timestamp",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, pod) (\n  process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and timestamp(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) - process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 < 900\n  and changes(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[30m]) > 0\n  and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_operator:timestamp\n  )\n)\nunless on ({{ $.clusterLabel }}) max_over_time(stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[25m]) > 0",
+          "expr": "-max by ({{ $.clusterLabel }}, namespace, job, instance, pod) (\n  process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > min_over_time(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[30m])\n  and timestamp(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) - process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 < 900\n  and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, job, program_id) instance:stalewatch_internal_operator:timestamp\n  )\n)\nunless on ({{ $.clusterLabel }}) max_over_time(stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[25m]) > 0",
         },
         {
           "alert": "StalewatchControllerRestarting",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n  (changes(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))\n    * on ({{ $.clusterLabel }}, namespace, job, instance, pod) group_left (program, program_id) instance:stalewatch_internal_program:info\n) >= 3",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n  (resets(instance:stalewatch_internal_restart:timestamp[6h]) + 1 and last_over_time(instance:stalewatch_internal_restart:timestamp[2h]))\n    * on ({{ $.clusterLabel }}, namespace, job, instance, pod) group_left (program, program_id) instance:stalewatch_internal_program:info\n) >= 3",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -1308,6 +1308,8 @@ generated: {
   "instance:stalewatch_internal_restart:timestamp": [
     "# The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just",
     "# lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.",
+    "# It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the",
+    "# first sample.",
   ],
   "controller:stalewatch_internal_idle:max": ["# The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts","# once it has finished something, because some never get a worker."],
   "queue:stalewatch_internal_fill:ratio": [

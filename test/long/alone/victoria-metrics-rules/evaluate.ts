@@ -101,7 +101,7 @@ export function keyOf(labels: Labels): string {
 
 function pointsOf(series: Series, minutes: number): Point[] {
   const labels = { __name__: series.metric, ...series.labels };
-  const offset = series.metric.endsWith("_timestamp_seconds") ? EPOCH : 0;
+  const offset = /_(?:timestamp|start_time)_seconds$/.test(series.metric) ? EPOCH : 0;
   return valuesOf(series, minutes)
     .split(" ")
     .flatMap((text, minute): Point | [] => {

@@ -35,6 +35,8 @@ const WITH_OUTAGE = [
   "StalewatchSeriesDropped",
   "StalewatchCollectorFailing",
   "StalewatchQueueNotDraining",
+  "StalewatchObjectsFailing",
+  "StalewatchControllerGone",
 ];
 
 function each(scenarios: readonly string[], difference: string): KnownDifferences["scenarios"] {
@@ -52,46 +54,41 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
     reason: "a range excludes its first moment, so an outage of exactly 8 minutes is just long enough",
     orders: ORDERS,
     scenarios: each(
-      ["StalewatchDown does not fire if a restart takes 8 minutes", ...WITH_OUTAGE.flatMap(gapsOf)],
+      [
+        "StalewatchDown does not fire if a restart takes 8 minutes",
+        "StalewatchControllerRestarting survives a scrape gap of 8 minutes",
+        ...WITH_OUTAGE.flatMap(gapsOf),
+      ],
       "adds StalewatchDown (critical) for 1 min",
     ),
   },
   ...ORDERS.map((order, delay): KnownDifferences => ({
     reason: `the ranges that bridge a gap of 8 minutes are one moment too short, in the order of ${order}`,
     orders: [order],
-    scenarios: {
-      ...each(
-        gapsOf("StalewatchReconcileErrors"),
-        `StalewatchReconcileErrors (warning) ends ${17 - delay} min earlier`,
-      ),
-      ...each(
-        gapsOf("StalewatchQueueNotDraining"),
-        `StalewatchQueueNotDraining (warning) ends ${8 - delay} min earlier`,
-      ),
-    },
+    scenarios: each(
+      gapsOf("StalewatchQueueNotDraining"),
+      `StalewatchQueueNotDraining (warning) ends ${8 - delay} min earlier`,
+    ),
   })),
   {
     reason: "increase also counts from the last sample before its range, so the alert returns after the gap",
-    orders: ["Prometheus"],
-    scenarios: {
-      "StalewatchWatchFailing survives a scrape gap of 8 minutes": [
-        "StalewatchWatchFailing (warning) ends 19 min later",
-        "StalewatchWatchFailing (warning) is interrupted",
-      ],
-    },
-  },
-  {
-    reason: "increase also counts from the last sample before its range, so the alert lasts longer",
     orders: ORDERS,
     scenarios: {
-      "StalewatchEventsLost survives a scrape gap of 8 minutes": ["StalewatchEventsLost (warning) ends 10 min later"],
+      "StalewatchWatchFailing survives a scrape gap of 8 minutes": [
+        "StalewatchWatchFailing (warning) ends 17 min later",
+        "StalewatchWatchFailing (warning) is interrupted",
+      ],
+      "StalewatchEventsLost survives a scrape gap of 8 minutes": [
+        "StalewatchEventsLost (warning) ends 10 min later",
+        "StalewatchEventsLost (warning) is interrupted",
+      ],
     },
   },
   {
     reason: "a program's name passes through two rules, which can add a third interval",
     orders: ["vmalert"],
     scenarios: {
-      "StalewatchControllerDown fires if the leader is down and the standby does not take over": [
+      "StalewatchControllerDown fires if a rollout has replaced it by a pod that crashes": [
         "StalewatchControllerDown (critical) ends 3 min later",
       ],
     },
