@@ -16,7 +16,7 @@ import {
   type Job,
   parseLabelSelector,
 } from "../../library/kube/index.ts";
-import { annotationNames, conditionOf, createdMs, isRunOfCronJob } from "../../cluster/objects/index.ts";
+import { annotationNames, conditionOf, isRunOfCronJob } from "../../cluster/objects/index.ts";
 
 /**
  * `deleted`: it was deleted before it finished. `lost`: it was deleted while no watch was open, so it may have finished
@@ -39,9 +39,6 @@ export interface JobSelection {
   readonly selector?: string | undefined;
 }
 
-/** Timestamps and the cluster's clock are only known to the second, and several API servers may differ slightly. */
-const SKEW_MS = 5_000;
-
 /** The selected Jobs of one namespace, by name. */
 export class AwaitedJobs {
   readonly #jobs: Map<string, AwaitedJob> = new Map();
@@ -54,7 +51,6 @@ export class AwaitedJobs {
    */
   readonly #expected: Map<string, string> = new Map();
   #phase: "before command" | "during command" | "without command";
-  #commandStartedAt = 0;
 
   /** With `isAroundCommand`, only Jobs created after `commandStarts` count, and only the newest of each name. */
   constructor(selection: JobSelection, isAroundCommand: boolean) {
@@ -63,9 +59,11 @@ export class AwaitedJobs {
     for (const name of isAroundCommand ? [] : selection.names) this.#jobs.set(name, { name });
   }
 
-  /** `now` is wall time in milliseconds. */
-  commandStarts(now: number): void {
-    this.#commandStartedAt = now;
+  get isBeforeCommand(): boolean {
+    return this.#phase === "before command";
+  }
+
+  commandStarts(): void {
     this.#phase = "during command";
   }
 
@@ -92,9 +90,7 @@ export class AwaitedJobs {
     const { name, uid } = event.object.metadata;
     if ((this.#expected.get(name) ?? uid) !== uid) return;
     this.#expected.delete(name);
-    // A filtered watch first shows an older Job when the command gives it the label.
-    const isRelabeled = this.#phase === "during command" && createdMs(event.object) < this.#commandStartedAt - SKEW_MS;
-    if (this.#phase === "before command" || isRelabeled) this.#older.add(uid);
+    if (this.#phase === "before command") this.#older.add(uid);
     if (this.#phase !== "without command" && this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
     this.#note(event);
   };
@@ -127,6 +123,11 @@ export class AwaitedJobs {
 
   isOlderThanCommand(job: DeepReadonly<Job>): boolean {
     return this.#older.has(job.metadata.uid);
+  }
+
+  /** Whether a selected Job from before the command is still unfinished. It counts if the command leaves it in place. */
+  hasUnfinishedOlder(): boolean {
+    return this.#jobs.values().some(({ job, outcome }) => job && !outcome && this.isOlderThanCommand(job));
   }
 
   owns(pod: DeepReadonly<Pod>): boolean {

@@ -21,6 +21,8 @@ type OtherPartyOf = (state: JobState) => string | undefined;
 export const LOOK_INTERVAL_MS = 250;
 /** How long the final report waits for the pods, Events and logs that explain the result. */
 const EXPLAIN_MS = 10_000;
+/** The limit for a failure that arrives just after an outage, when the diagnosis is still waiting to retry its first lists. */
+const EXPLAIN_AFTER_OUTAGE_MS = 30_000;
 
 /** Combines each awaited Job's outcome with its pods and its finding. */
 export class Observer {
@@ -79,7 +81,8 @@ export class Observer {
     const { diagnosis, logs } = sources;
     const isReady = (): boolean =>
       sources.hasHandedOver && !diagnosis?.lacksJobs() && this.#knowsFailedPods() && logs?.isIdle !== false;
-    await diagnosis?.monitor.whenSettled(EXPLAIN_MS, signal, isReady);
+    const isCatchingUp = !sources.hasHandedOver && this.#awaited.list().some(({ outcome }) => outcome === "failed");
+    await diagnosis?.monitor.whenSettled(isCatchingUp ? EXPLAIN_AFTER_OUTAGE_MS : EXPLAIN_MS, signal, isReady);
     signal.throwIfAborted();
     this.#lastLook = undefined;
     return isQuiet ? this.#read() : this.look();

@@ -32,9 +32,12 @@ interface SelectedWatchOptions extends JobSelection {
   readonly onPod: InformerHandler<Pod>;
 }
 
-/** Whether the API server can filter for this selection. A field selector matches only one name, so each name takes a watch. */
-export function isFilterable({ names, selector }: JobSelection): boolean {
-  return names.length > 0 ? names.length <= MAX_WATCHES : selector !== undefined;
+/**
+ * Whether the API server can filter for this selection. A field selector matches only one name, so each name takes a watch.
+ * A command may give the label to an older Job, which would look like a new one to a filtered watch.
+ */
+export function isFilterable({ names, selector }: JobSelection, isAroundCommand: boolean): boolean {
+  return names.length > 0 ? names.length <= MAX_WATCHES : selector !== undefined && !isAroundCommand;
 }
 
 /**
@@ -91,9 +94,9 @@ export class SelectedWatch {
   }
 
   #onJob(event: InformerEvent<Job>): void {
-    const { name } = event.object.metadata;
+    const { name, uid } = event.object.metadata;
     const last = this.#lastEvents.get(name);
-    if (last && this.#isAmbiguous(last)) this.#options.onJob(last);
+    if (last && last.object.metadata.uid !== uid && this.#isAmbiguous(last)) this.#options.onJob(last);
     this.#lastEvents.set(name, event);
     if (this.#isAmbiguous(event)) this.#isInadequate = true;
     else this.#options.onJob(event);
@@ -121,7 +124,11 @@ export class SelectedWatch {
 
   /** Whether following the Jobs takes a view of the whole namespace. */
   get isInadequate(): boolean {
-    return this.#isInadequate || this.#caches().some((cache) => cache.status().lastError !== undefined);
+    return this.#isInadequate || this.isFailing;
+  }
+
+  get isFailing(): boolean {
+    return this.#caches().some((cache) => cache.status().lastError !== undefined);
   }
 
   /** Whether each watch has delivered its first list. */

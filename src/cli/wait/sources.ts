@@ -1,6 +1,6 @@
 import { pause, Supervisor } from "../../library/base/index.ts";
 import type { InformerEvent } from "../../library/cache/index.ts";
-import { type DeepReadonly, type Job, type Pod, resources } from "../../library/kube/index.ts";
+import { type DeepReadonly, type Job, outageOf, type Pod, resources } from "../../library/kube/index.ts";
 import type { Finding, ThresholdRules } from "../../cluster/findings/index.ts";
 import { KeptLogs } from "../../cluster/logs/index.ts";
 import type { Triage } from "../../jobs/index.ts";
@@ -84,14 +84,16 @@ export class WaitSources {
     if (logs) this.#tasks.start((stop) => logs.run({ signal: stop }));
     const { namespace, requestTimeoutMs: timeoutMs } = this.#request;
     const options = { ...this.#request, onJob: this.#onJob, onPod: this.#onPod, cluster, env };
-    const selected = (this.#selected = isFilterable(options) ? new SelectedWatch(options) : undefined);
+    if (isFilterable(options, this.#awaited.isBeforeCommand)) this.#selected = new SelectedWatch(options);
+    const selected = this.#selected;
     if (selected) this.#tasks.start((stop) => selected.run({ signal: stop }));
     // A cache would retry a wrong address or a missing permission forever.
     if (!(await this.#hasListed(PROMPT_LIST_MS)))
       await listOne(resources.jobs, namespace, { cluster, timeoutMs, signal });
     if ((await this.#hasListed(timeoutMs)) && haveSucceeded(this.#awaited.list())) return;
     if (selected) await this.#startTriage(selected);
-    await this.widenIf((await this.#hasListed(timeoutMs)) ? needsDiagnosis : "always");
+    const isCovered = (await this.#hasListed(timeoutMs)) && !this.#awaited.hasUnfinishedOlder();
+    await this.widenIf(isCovered ? needsDiagnosis : "always");
     signal.throwIfAborted();
   }
 
@@ -156,7 +158,7 @@ export class WaitSources {
   }
 
   async #widen(signal: AbortSignal, onSettled: () => void): Promise<void> {
-    const { clock } = this.#context.env;
+    const [{ cluster }, { clock }] = [this.#context, this.#context.env];
     const { Diagnosis } = await import("./diagnosis.ts");
     const diagnosis = (this.#diagnosis = new Diagnosis(this.#request, this.#context, this.#triage));
     diagnosis.source.follow(resources.jobs, (event) => (this.#selected ? undefined : this.#onJob(event)));
@@ -165,9 +167,12 @@ export class WaitSources {
     await diagnosis.monitor.whenSettled(this.#request.requestTimeoutMs, signal);
     this.#isWide = true;
     onSettled();
-    for (let waitedMs = 0; this.#selected; waitedMs = diagnosis.hasListed() ? waitedMs + HAND_OVER_POLL_MS : 0) {
+    // After an outage, only a watch that resumes can tell us about the Jobs and pods that were deleted in the meantime.
+    const mayResume = (): boolean => this.#selected?.isFailing === true && outageOf(cluster, clock) !== undefined;
+    const isReady = (): boolean => diagnosis.hasListed() && !mayResume();
+    for (let waitedMs = 0; this.#selected; waitedMs = isReady() ? waitedMs + HAND_OVER_POLL_MS : 0) {
       const jobs = diagnosis.jobs();
-      if (diagnosis.hasListed() && (waitedMs >= AGREE_MS || this.#selected.agreesWith(jobs))) {
+      if (isReady() && (waitedMs >= AGREE_MS || this.#selected.agreesWith(jobs))) {
         this.#selected.handOver(jobs);
         this.#selected = undefined;
       } else if (!(await pause(clock, HAND_OVER_POLL_MS, signal))) return;
@@ -180,7 +185,7 @@ export class WaitSources {
   }
 
   podsOf({ metadata: { uid, namespace } }: DeepReadonly<Job>): readonly DeepReadonly<Pod>[] {
-    return (this.#isWide ? this.#diagnosis?.source : this.#selected)?.podsOf(uid, namespace) ?? [];
+    return (this.#selected ?? this.#diagnosis?.source)?.podsOf(uid, namespace) ?? [];
   }
 
   /** Returns everything that a look depends on. Undefined if something may change without showing here, such as a log that is being read. */

@@ -29,6 +29,7 @@ export class Triage {
   readonly #evaluator: Evaluator;
   /** When each Job needs its next evaluation, by UID. A change to the Job or its pods removes the entry. */
   readonly #dueAt: Map<string, number> = new Map();
+  /** By UID. */
   readonly #failed: Map<string, ObjectRef> = new Map();
   readonly #handedOver: Set<string> = new Set();
   #onFailure: ((job: ObjectRef) => void) | undefined;
@@ -66,18 +67,22 @@ export class Triage {
 
   /** Call this for each state of a Job, including its last. */
   observeJob(job: DeepReadonly<Job>, now: number): void {
-    const key = keyOf(job.metadata);
     this.#dueAt.delete(job.metadata.uid);
     this.runs.observeJob(job, now);
-    if (!this.runs.keptJob(key)) return;
-    this.#failed.set(key, job.metadata);
+    if (!this.runs.keptJob(keyOf(job.metadata))) return;
+    this.#failed.set(job.metadata.uid, job.metadata);
     this.#onFailure?.(job.metadata);
   }
 
   /** Call this for each state of a pod. */
   observePod(pod: DeepReadonly<Pod>): void {
-    for (const { uid } of pod.metadata.ownerReferences ?? []) this.#dueAt.delete(uid);
     this.runs.observePod(pod);
+    for (const { uid } of pod.metadata.ownerReferences ?? []) {
+      this.#dueAt.delete(uid);
+      // The pod watch may be behind the Job watch, and the live evaluation never sees a pod that's already deleted.
+      const failed = this.#failed.get(uid);
+      if (failed) this.#onFailure?.(failed);
+    }
   }
 
   /** Returns a provisional finding for an unfinished Job. It only shows that something is wrong, and isn't meant to be printed. */
@@ -100,7 +105,7 @@ export class Triage {
     return states;
   }
 
-  /** Calls `listener` for each Job that has failed so far, and for each later state of a failed Job. */
+  /** Calls `listener` for each Job that has failed so far, and for each later state of a failed Job or its pods. */
   followFailures(listener: (job: ObjectRef) => void): void {
     this.#onFailure = listener;
     for (const job of this.#failed.values()) listener(job);

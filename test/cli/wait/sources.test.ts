@@ -1,9 +1,23 @@
 import { describe, expect, it } from "vitest";
+import type { Child } from "../../../src/cli/wait/command/child.ts";
 import { sleep, type Transport } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { simulateJobs } from "../../../src/testing/index.ts";
 import { addJob } from "../../jobs/rig.ts";
-import { cluster, failPod, finish, MINUTE, now, remove, runningJob, SECOND, start, useCluster } from "./wait-rig.ts";
+import {
+  cluster,
+  failPod,
+  finish,
+  jobWith,
+  MINUTE,
+  now,
+  pull,
+  remove,
+  runningJob,
+  SECOND,
+  start,
+  useCluster,
+} from "./wait-rig.ts";
 
 const metadata = { labels: { release: "7" } };
 const BY_LABEL = { names: [], selector: "release=7" };
@@ -25,6 +39,11 @@ function recording(delayMs = 0): Transport & { readonly paths: string[]; unfilte
     },
     close: () => transport.close(),
   };
+}
+
+function command(): Child & { readonly end: (code: number) => void } {
+  const { promise: ended, resolve } = Promise.withResolvers<number>();
+  return { name: "helm", ended, stop: () => resolve(143), end: resolve };
 }
 
 describe("what a wait reads", () => {
@@ -89,6 +108,25 @@ describe("what a wait reads", () => {
     expect(await wait.after(SECOND)).toBe(0);
   });
 
+  it("keeps following a Job that loses its label and gets it back at once", async () => {
+    runningJob("a", { metadata });
+    const wait = await start(BY_LABEL);
+    cluster.objects.patch(resources.jobs, "default/a", { metadata: { labels: { release: "8" } } });
+    cluster.objects.patch(resources.jobs, "default/a", { metadata });
+    expect(await wait.after(10 * SECOND)).toBe("waiting");
+    finish("a", "Complete");
+    expect(await wait.after(SECOND)).toBe(0);
+  });
+
+  it("reports a Job with the label that is replaced at once", async () => {
+    runningJob("a", { metadata });
+    const wait = await start(BY_LABEL);
+    remove("a");
+    addJob(cluster, "a", { metadata });
+    expect(await wait.after(2 * SECOND)).toBe(1);
+    expect(wait.out()).toContain("was deleted before it finished");
+  });
+
   it("still reports a Job with the label that is deleted", async () => {
     runningJob("a", { metadata });
     const wait = await start(BY_LABEL);
@@ -100,14 +138,85 @@ describe("what a wait reads", () => {
   it("ignores an older Job to which the command gives the label", async () => {
     addJob(cluster, "a");
     finish("a", "Failed");
-    await cluster.settle({ advance: MINUTE });
-    const { promise: ended, resolve } = Promise.withResolvers<number>();
-    const child = { name: "helm", ended, stop: () => resolve(143) };
+    const child = command();
     const wait = await start({ ...BY_LABEL, failFast: true }, cluster.transport(), child);
     cluster.objects.patch(resources.jobs, "default/a", { metadata });
     expect(await wait.after(MINUTE)).toBe("waiting");
-    resolve(0);
+    child.end(0);
     expect(await wait.after(SECOND)).toBe(0);
+  });
+
+  it.each([{ names: ["a"] }, BY_LABEL])("counts the command's Job %j although our clock is ahead", async (request) => {
+    const wait = await start(
+      { ...request, failFast: true },
+      cluster.transport(),
+      command(),
+      {},
+      { aheadMs: 10 * SECOND },
+    );
+    runningJob("a", { metadata });
+    failPod("a");
+    finish("a", "Failed");
+    expect(await wait.after(10 * SECOND)).toBe(10);
+  });
+
+  it("gives up at once on a Job that was stuck long before the command", async () => {
+    pull("401 Unauthorized")();
+    await cluster.settle({ advance: 60 * MINUTE });
+    const child = command();
+    const wait = await start({ names: ["a"], failFast: true }, cluster.transport(), child);
+    child.end(0);
+    expect(await wait.after(2 * SECOND)).toBe(10);
+  });
+
+  it("is only the named Job that a command replaces, if the older one has finished", async () => {
+    addJob(cluster, "a");
+    finish("a", "Failed");
+    const [child, transport] = [command(), recording()];
+    const wait = await start({ names: ["a"], failFast: true }, transport, child);
+    remove("a");
+    runningJob("a");
+    finish("a", "Complete");
+    child.end(0);
+    expect(await wait.after(2 * SECOND)).toBe(0);
+    expect(transport.unfiltered()).toEqual([]);
+  });
+
+  // The seed decides in which order the watches reconnect.
+  describe.each([2, 3, 4, 5, 6, 7])("after an outage (seed %i)", (seed) => {
+    async function across(changes: () => void) {
+      const wait = await start({}, cluster.transport(), undefined, {}, { seed });
+      cluster.faults.unreachable(true);
+      await wait.after(70 * SECOND);
+      changes();
+      remove("a");
+      cluster.faults.unreachable(false);
+      return { code: await wait.after(MINUTE), out: wait.out() };
+    }
+
+    it("includes a Job that came and went in the meantime", async () => {
+      const { code } = await across(() => [runningJob("a"), finish("a", "Complete")]);
+      expect(code).toBe(0);
+    });
+
+    it("explains a failure that was deleted in the meantime", async () => {
+      runningJob("a");
+      const { code, out } = await across(() => {
+        failPod("a");
+        cluster.objects.delete(resources.pods, "default/a-x", { gracePeriodSeconds: 0 });
+        finish("a", "Failed");
+      });
+      expect(code).toBe(10);
+      expect(out).toMatch(/Why: .*code 3/);
+    });
+  });
+
+  it("keeps its pods during an outage", async () => {
+    jobWith("a", { waiting: { reason: "ContainerCreating" } });
+    const wait = await start();
+    cluster.faults.unreachable(true);
+    await wait.after(MINUTE);
+    expect(wait.steps()).toEqual(["a: starting its pod"]);
   });
 
   it("is the namespace, instead of a watch for each of many names", async () => {

@@ -8,7 +8,7 @@ import "../../../src/cli/wait/logs.ts";
 import "../../../src/cli/wait/report.ts";
 import "../../../src/cli/wait/triage.ts";
 import { waitForJobs } from "../../../src/cli/wait/wait.ts";
-import { resolveEnv, seededRandom, type Transport } from "../../../src/library/base/index.ts";
+import { type Clock, resolveEnv, seededRandom, type Transport } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../../jobs/rig.ts";
@@ -74,6 +74,7 @@ export async function start(
   transport: Transport = cluster.transport(),
   child?: Child,
   command: Partial<WrappedCommand> = {},
+  { seed = 1, aheadMs = 0 } = {},
 ) {
   const [terminal, stop] = [memoryTerminal(), new AbortController()];
   stops.push(stop);
@@ -85,7 +86,13 @@ export async function start(
     failFast: false,
     logs: false,
   };
-  const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
+  const base = cluster.clock;
+  const clock: Clock = {
+    now: () => base.now() + aheadMs,
+    monotonic: () => base.monotonic(),
+    setTimer: (...timer) => base.setTimer(...timer),
+  };
+  const env = resolveEnv({ clock, random: seededRandom(seed) });
   const context = { cluster: { server: "embedded", transport }, terminal, signal: stop.signal, env };
   const waiting = child
     ? waitAround({ ...command, start: () => Promise.resolve(child) }, { ...defaults, names: [], ...request }, context)

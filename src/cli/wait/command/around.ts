@@ -77,7 +77,7 @@ class CommandWait {
           "check the connection and your permissions, or increase --request-timeout",
         );
       }
-      this.#awaited.commandStarts(this.#context.env.clock.now());
+      this.#awaited.commandStarts();
       const child = await this.#command.start();
       try {
         return await this.#accompany(child);
