@@ -128,6 +128,7 @@ describe("sites that are backed up in turn", () => {
   });
 
   it.each<[string, (index: number) => Partial<Run>]>([
+    ["its hash is all zeros", (index) => ({ site: ["a", "b", "site-4321"][(index + 2) % 3]! })],
     ["only the setup names it", (index) => ({ init: `site-${index % 3}` })],
     [
       "the setup names it, and each run has its own environment",
@@ -241,6 +242,32 @@ describe("Jobs whose last word may be random", () => {
     expect(await run({ fails: false, site: "b", metadata: hook("app-kqeua", phase) })).toBe(alerts);
   });
 
+  const hookOf = (name: string, instance: string) => ({
+    ...hook(name, "pre-upgrade"),
+    labels: { ...labels, "app.kubernetes.io/instance": instance },
+  });
+
+  it.each([
+    ["are one hook if they belong to one release", "migrate-zoilw", "migrate-kqeua", "users", false],
+    ["are different hooks if they belong to two releases", "migrate-users", "migrate-carts", "carts", true],
+  ])("%s", async (_, failed, succeeded, release, alerts) => {
+    await run({ fails: true, site: "a", metadata: hookOf(failed, "users") });
+    expect(await run({ fails: false, site: "b", metadata: hookOf(succeeded, release) })).toBe(alerts);
+  });
+
+  it.each([
+    ["hook", hook("app-users", "pre-upgrade"), hook("app-roles", "pre-upgrade")],
+    ["Job whose name looks random", { name: "app-s3cfg", labels }, { name: "app-setup", labels }],
+  ])("keep their alert when a %s succeeds as it did before", async (_, neighbor, failing) => {
+    const settings = (index: number) => ({
+      site: `site-${index % 2}`,
+      metadata: index % 2 ? failing : neighbor,
+      deletedAfter: 0.1,
+      pause: 60,
+    });
+    expect(await play(".x..", settings)).toBe("-!!-");
+  });
+
   it("are different hooks of one phase once the same name has failed again", async () => {
     const names = ["app-users", "app-roles"];
     const settings = (index: number) => ({
@@ -249,7 +276,7 @@ describe("Jobs whose last word may be random", () => {
       deletedAfter: 1,
       pause: 60,
     });
-    expect(await play(".x.x.x..", settings)).toBe("-!-!!!!-");
+    expect(await play("x.x.x..", (index) => settings(index + 1))).toBe("!-!!!!-");
   });
 
   it("don't wait because other Jobs of the chart have succeeded", async () => {

@@ -12,6 +12,9 @@ export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
 
 const NO_INPUT = -1;
 
+/** The labels in which a chart names its release. */
+const RELEASE_LABELS = ["app.kubernetes.io/instance", "release"];
+
 /** A finished Job. Times are wall time in milliseconds. */
 export interface FinishedRun {
   /** Empty for a success that was restored from the ConfigMap. */
@@ -31,6 +34,8 @@ export interface FinishedRun {
    * with that name clears the failure.
    */
   readonly isRepeat?: boolean;
+  /** Whether this is a success whose name has succeeded before, and so isn't random. */
+  readonly isKnownName?: boolean;
   /** Its CronJob deleted it to start the next run. It counts as failed, but only toward the share of failures. */
   readonly wasReplaced?: boolean;
   /** Hashes of its command, setup and run name. Each may name a subject, unless all Jobs of the workload do the same work. */
@@ -39,7 +44,7 @@ export interface FinishedRun {
   readonly nameInput?: number;
   /** Set if the part of its name that looks generated may be a word: the hash of its command, or `NO_INPUT`. See `isAlike`. */
   readonly wordInput?: number;
-  /** The hash of a hook's phases, if it has a `wordInput`. */
+  /** The hash of a hook's phases and release, if it has a `wordInput`. */
   readonly hookPhases?: number;
 }
 
@@ -65,7 +70,10 @@ function inputsOf(job: DeepReadonly<Job>): Partial<FinishedRun> {
   const phases = hookPhasesOf(job);
   const ofWord = mayBeWord && { wordInput: command ?? NO_INPUT };
   // A hook's input is its version, and a rollback to an earlier one is a repair.
-  if (phases !== undefined) return ofWord ? { ...ofWord, hookPhases: crc32(phases) } : {};
+  if (phases !== undefined) {
+    const release = RELEASE_LABELS.map((key) => job.metadata.labels?.[key]);
+    return ofWord ? { ...ofWord, hookPhases: crc32([phases, ...release].join()) } : {};
+  }
   if (isRunOfCronJob(job) || annotatedWorkload(job)) return {};
   return {
     ...ofWord,
@@ -85,12 +93,16 @@ export function toReplacedRun(job: DeepReadonly<Job>, endMs: number): FinishedRu
 /**
  * Whether two runs of one workload can be taken for the same work. `app-users` and `app-roles` may be two Jobs of a chart,
  * or one with a random suffix, so their specs decide. If the other name is clearly random, its length has to match.
- * A hook's fix may change its spec. But all hooks of a phase run each time, so a different hook soon shows up by failing again.
+ * A hook's fix may change its spec. But a release runs all hooks of a phase each time, so a different hook soon fails again.
  */
 export function isAlike(a: FinishedRun, b: FinishedRun): boolean {
   if (a.job === b.job || (a.wordInput === undefined && b.wordInput === undefined)) return true;
+  if ((a.isKnownName || b.isKnownName) && a.job && b.job) return false;
   if (a.wordInput === undefined || b.wordInput === undefined) return a.job.length === b.job.length || !a.job || !b.job;
-  if (a.hookPhases !== undefined && a.hookPhases === b.hookPhases) return true;
+  return (a.hookPhases !== undefined && a.hookPhases === b.hookPhases) || hasSameSpec(a, b);
+}
+
+function hasSameSpec(a: FinishedRun, b: FinishedRun): boolean {
   const hasOtherSetup = a.setupInput !== undefined && b.setupInput !== undefined && a.setupInput !== b.setupInput;
   return a.wordInput === b.wordInput && a.wordInput !== NO_INPUT && !hasOtherSetup;
 }

@@ -124,7 +124,8 @@ export class RecordOfRuns implements SavedRuns {
     const run = toFinishedRun(job);
     if (!run || this.#has(run)) return;
     if (run.hasFailed && hasFixedName(job)) this.noteStart(job);
-    this.#addRun(run, run.hasFailed && mayHideFixedName(job));
+    const isKnownName = !run.hasFailed && this.recent.some((other) => !other.hasFailed && other.job === run.job);
+    this.#addRun(isKnownName ? { ...run, isKnownName } : run, run.hasFailed && mayHideFixedName(job));
   }
 
   /** Call this once for an unfinished Job that its CronJob has replaced. */

@@ -92,8 +92,9 @@ function hashSpec(spec: unknown): number | undefined {
   return shortHash(command) + HASHES * shortHash(textsOf(setupShape, spec)) || undefined;
 }
 
+/** Returns 0 only if there are no parts. */
 function shortHash(parts: readonly unknown[]): number {
-  return parts.length > 0 ? Number.parseInt(hash("sha256", JSON.stringify(parts)).slice(0, 3), 16) : 0;
+  return parts.length > 0 ? Number.parseInt(hash("sha256", JSON.stringify(parts)).slice(0, 3), 16) || 1 : 0;
 }
 
 /** Returns the values of the shape's fields that aren't empty, in the order of the shape. */
