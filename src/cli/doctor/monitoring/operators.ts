@@ -1,6 +1,6 @@
 // Finds the operators that Prometheus doesn't scrape. An operator is a workload whose pod holds a leader election's Lease,
 // or whose role lets it write the status of a particular custom type or group.
-import { type Clock, isRecord, type Json, pluralize, recordsIn } from "../../../library/base/index.ts";
+import { type Clock, Deadline, isRecord, type Json, pluralize, recordsIn } from "../../../library/base/index.ts";
 import {
   type DeepReadonly,
   defineResource,
@@ -36,6 +36,8 @@ interface OperatorsOptions {
 
 const check = "operators";
 const GUIDE = 'see "Scrape your operators" in docs/install.md';
+/** A large cluster has thousands of roles, and all of doctor's checks share one time limit. */
+const ROLES_TIMEOUT_MS = 5_000;
 const TARGETS = `api/v1/query?query=${encodeURIComponent("max by (namespace, pod) (up)")}`;
 
 const workloadTypes: readonly Resource<OperatorWorkload>[] = ["Deployment", "StatefulSet"].map((kind) =>
@@ -86,13 +88,14 @@ async function findOperators(options: OperatorsOptions): Promise<readonly Operat
   return operators;
 }
 
-/** Returns their service accounts, or none if the roles can't be read. */
+/** Returns their service accounts, as far as the roles can be read in time. */
 async function findStatusWriters(options: OperatorsOptions): Promise<ReadonlySet<string>> {
   const { client, served, namespaces, clock, signal } = options;
   const reader = new LinkReader({ client, namespaces, env: { clock } });
   const types = served.types.filter(({ hasStatus }) => hasStatus);
   reader.setTypes(types, served);
-  await reader.refresh(signal);
+  using deadline = new Deadline(clock, signal).set(ROLES_TIMEOUT_MS);
+  await reader.refresh(deadline.signal);
   return new Set(Object.values(reader.links.types).flatMap(({ byName, byGroup }) => [...byName, ...byGroup]));
 }
 

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import { parse, stringify } from "yaml";
 import { describe, expect, it } from "vitest";
-import { systemClock, type Transport, VirtualClock } from "../../../../src/library/base/index.ts";
+import { Deadline, systemClock, type Transport, VirtualClock } from "../../../../src/library/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../../src/library/kube/index.ts";
 import { type DoctorResult, isFailedCheck, summarize } from "../../../../src/cli/doctor/index.ts";
 import { examineMonitoring } from "../../../../src/cli/doctor/monitoring/monitoring.ts";
@@ -52,6 +52,8 @@ interface Installation {
   readonly operator?: object;
   /** The type that the role of shop/web names. Its pod holds no Lease. */
   readonly statusOfWeb?: string;
+  /** How long each list of roles or bindings takes. */
+  readonly rolesMs?: number;
   /** The age of the objects. */
   readonly minutesOld?: number;
   /** The result of a query for `up`. */
@@ -188,14 +190,26 @@ function withPodApis(
   };
 }
 
+function withSlowRoles(others: Transport, clock: VirtualClock, { rolesMs }: Installation): Transport {
+  return {
+    async exchange(request) {
+      if (rolesMs && /rbac.*(?:roles|bindings)/.test(request.path) && !request.signal?.aborted)
+        await clock.advance(rolesMs);
+      return await others.exchange(request);
+    },
+    close: () => others.close(),
+  };
+}
+
 async function diagnoses(change: Partial<Installation>): Promise<DoctorResult[]> {
   const installation = { ...HEALTHY, ...change };
   await using cluster = await EmbeddedCluster.start({ clock: systemClock });
   install(cluster, installation);
-  const transport = withPodApis(cluster.transport(), installation);
-  const { signal } = new AbortController();
-  const served = await new Discovery({ transport }).read(signal);
   const clock = new VirtualClock();
+  const transport = withSlowRoles(withPodApis(cluster.transport(), installation), clock, installation);
+  // The command's own time limit.
+  const { signal } = new Deadline(clock).set(30_000);
+  const served = await new Discovery({ transport }).read(signal);
   clock.now = () => Date.now() + (installation.minutesOld ?? 10) * 60_000;
   const options = { cluster: { transport }, clock, signal };
   const found = await Array.fromAsync(examineMonitoring(new KubeClient({ transport }), served, options));
@@ -295,6 +309,15 @@ describe("an operator", () => {
   ])("without a Lease that may write %s leads to: %s", async (statusOfWeb, text) => {
     const found = await results({ operator: {}, up: [target("1")], statusOfWeb });
     expect(found).toMatchObject([{ message: expect.stringContaining(text) }]);
+  });
+
+  it.each([
+    [1_000, "no target for the pods of Deployment shop/web"],
+    [20_000, "scrapes the 1 operator"],
+  ])("leaves time for the other checks if each list of roles takes %i ms", async (rolesMs, text) => {
+    const found = await diagnoses({ operator: {}, up: [target("1")], statusOfWeb: "sites/status", rolesMs });
+    expect(found.find(({ check }) => check === "operators")?.message).toContain(text);
+    expect(found.filter(({ ok }) => !ok)).toEqual([]);
   });
 
   it("with a named port gets a PodMonitor that Prometheus selects", async () => {
