@@ -33,7 +33,7 @@ const MAX_ENDS = 4;
 const MISSED_RUNS = 3;
 
 /** The results of the Jobs with one input. Times are wall time in milliseconds. */
-export interface InputResult {
+interface InputResult {
   readonly input: number;
   /** When its first and its last runs ended, the oldest first. */
   readonly firstMs: number;
