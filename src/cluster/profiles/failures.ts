@@ -21,7 +21,7 @@ export function failureIn(json: Json, digest: Digest): FailureFields {
   const fault = { ...storedFault(found, digest), ...omitUndefined({ end: endOfFault(json) }) };
   if (!text) return { fault };
   const hasError = found?.isError === true || mentionsError(proseOf(text));
-  const failedAt = hasError && !isFinishedIn(json) ? fault.at : undefined;
+  const failedAt = hasError && !found?.mayPass && !isFinishedIn(json) ? fault.at : undefined;
   const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
   return omitUndefined({ fault, failure: text, failureHashes: hashes, failedAt, mayHaveEnded });
 }

@@ -31,6 +31,8 @@ export interface Fault extends Pick<ParsedCondition, "at" | "generation"> {
   readonly name: string;
   /** False if the object is merely not ready. */
   readonly isError: boolean;
+  /** Only a part fails, while the object is still being worked on. */
+  readonly mayPass?: boolean;
 }
 
 export function faultIn(json: Json): Fault | undefined {
@@ -42,8 +44,7 @@ export function faultIn(json: Json): Fault | undefined {
   // Some controllers only ever append conditions, so an error from before the object became ready is over.
   const isOver = (one: ParsedCondition): boolean => one.status === "True" && (one.at ?? Infinity) < (ready?.at ?? 0);
   const error = all.find((one) => isError(one) && !isOver(one)) ?? (isReady ? undefined : all.find(hasErrorReason));
-
-  if (error) return faultOf(error, !isPartInProgress(error, json));
+  if (error) return { ...faultOf(error, true), mayPass: isPartInProgress(error, json) };
   const unhealthy = all.find(isUnhealthy);
   const field = errorFieldIn(json, isReady);
   if (field) return { ...field, ...(unhealthy && { message: unhealthy.message, at: unhealthy.at }) };

@@ -17,7 +17,7 @@ function failing(name: string, created: string, message = `pods "${name}-0" is f
 
 const wrapped = (cause: string) => `${"plan failed in the runner, ".repeat(5)}${cause}${", see its log".repeat(12)}`;
 const failedCondition = (since: string) => ({ ...condition("Failed", "True", since, "FailedJobs"), message: "failed" });
-const failedProbe = { ...condition("RemoteProbe", "False", "10m", "ProbeFailed"), message: "No connection yet" };
+const failedProbe = { ...condition("RemoteProbe", "False", "10m", "ProbeFailed"), message: "The probe failed" };
 const threeOld = (status: object) => three(status, { created: "15d" }).map(writtenLongAgo);
 
 function writtenLongAgo(object) {
