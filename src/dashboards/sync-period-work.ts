@@ -79,7 +79,7 @@ export const workByCause: PanelSpec = {
     ...WAITS.map((expr) => ({ name: "Late by", expr })),
   ],
   columns: [
-    { heading: "Program", label: "program", width: 105, grows: true },
+    { heading: "Program", label: "program", width: 105 },
     { heading: "Controller", label: "controller", width: 130, grows: true },
     { heading: "Cause", label: "cause", width: 96 },
     { heading: "Busy", width: 62, unit: "percentunit" },

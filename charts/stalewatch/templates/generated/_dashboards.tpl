@@ -1838,11 +1838,11 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
-                  "properties": [{"id":"custom.width","value":120},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":110},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Kind"},
-                  "properties": [{"id":"custom.width","value":155},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":170},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Name"},
@@ -1862,7 +1862,7 @@ generated: {
                   "matcher": {"id":"byName","options":"Reason"},
                   "properties": [{"id":"custom.minWidth","value":190},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
-                {"matcher":{"id":"byName","options":"For"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"dtdurations"}]},
+                {"matcher":{"id":"byName","options":"For"},"properties":[{"id":"custom.width","value":95},{"id":"unit","value":"dtdurations"}]},
                 {
                   "matcher": {"id":"byName","options":"Controller"},
                   "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
@@ -3248,7 +3248,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":105},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Controller"},
