@@ -3,7 +3,7 @@
 // Suppose that a migration Job fails. Its outcome comes straight from the Job watch, but the explanation needs its pod,
 // Events and log, which can arrive a moment later. So callers poll with the cheap `look`, and call `lookAfterSettling`
 // before they give a verdict. sources.ts decides how much of the cluster is read for that.
-import { sleep } from "../../library/base/index.ts";
+import { Deadline, sleep, whenAborted } from "../../library/base/index.ts";
 import { isFinishedPod } from "../../library/kube/index.ts";
 import { aged, type Finding, needsAttention } from "../../cluster/findings/index.ts";
 import type { KeptLogs } from "../../cluster/logs/index.ts";
@@ -77,12 +77,16 @@ export class Observer {
     const sources = this.#sources;
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
     // At the timeout, the report includes the youngest findings, and says whether the watches can be trusted.
-    await sources.widenIf(this.isLate() ? "always" : isNotable);
+    const widening = sources.widenIf(this.isLate() ? "always" : isNotable);
+    // An API server that has stopped responding mustn't keep us far beyond the timeout.
+    using deadline = new Deadline(env.clock, signal);
+    if (this.isLate()) deadline.set(EXPLAIN_MS);
+    await Promise.race([widening, whenAborted(deadline.signal)]);
     const { diagnosis, logs } = sources;
     const isReady = (): boolean =>
       sources.hasHandedOver && !diagnosis?.lacksJobs() && this.#knowsFailedPods() && logs?.isIdle !== false;
     const isCatchingUp = !sources.hasHandedOver && this.#awaited.list().some(({ outcome }) => outcome === "failed");
-    await diagnosis?.monitor.whenSettled(isCatchingUp ? EXPLAIN_AFTER_OUTAGE_MS : EXPLAIN_MS, signal, isReady);
+    await diagnosis?.monitor.whenSettled(isCatchingUp ? EXPLAIN_AFTER_OUTAGE_MS : EXPLAIN_MS, deadline.signal, isReady);
     signal.throwIfAborted();
     this.#lastLook = undefined;
     return isQuiet ? this.#read() : this.look();

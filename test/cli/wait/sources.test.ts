@@ -34,7 +34,7 @@ function recording(delayMs = 0): Transport & { readonly paths: string[]; unfilte
     async exchange(request) {
       const path = decodeURIComponent(request.path.replaceAll("+", " "));
       paths.push(path);
-      if (delayMs > 0 && !FILTERED.test(path)) await sleep(cluster.clock, delayMs);
+      if (delayMs > 0 && !FILTERED.test(path)) await sleep(cluster.clock, delayMs, request.signal);
       return await transport.exchange(request);
     },
     close: () => transport.close(),
@@ -67,6 +67,13 @@ describe("what a wait reads", () => {
     expect(await wait.after(6 * MINUTE)).toBe(0);
     expect(wait.steps()).toContain("b: running (2 of 4 completions)");
     expect(transport.unfiltered()).toEqual([]);
+  });
+
+  it("is given up ten seconds after the timeout if the API server doesn't respond", async () => {
+    runningJob("a");
+    const wait = await start({ timeoutMs: 10 * SECOND }, recording(MINUTE));
+    expect(await wait.after(15 * SECOND)).toBe("waiting");
+    expect(await wait.after(6 * SECOND)).toBe(1);
   });
 
   it("includes the earlier runs once a Job may be taking longer than they did", async () => {
