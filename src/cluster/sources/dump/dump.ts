@@ -8,6 +8,7 @@ import {
   type Resource,
   resources,
 } from "../../../library/kube/index.ts";
+import { scalarText } from "../../expressions/index.ts";
 import {
   lookupResources,
   noteScheduleWrite,
@@ -429,7 +430,7 @@ function describeObject<T extends KubeObject>({ kind }: Resource<T>, { metadata 
 }
 
 function safeName({ metadata }: Json): string {
-  return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
+  return oneLine((isRecord(metadata) && scalarText(metadata["name"])) || "without a name");
 }
 
 /** Decoding drops `managedFields`, which date the last change of a CronJob's schedule. */

@@ -185,7 +185,7 @@ describe("a problem affects no other object:", () => {
       "no name",
       [wireJob("a", { metadata: {} }), two[0]],
       ["a"],
-      ["Job undefined cannot be decoded: metadata.name is missing"],
+      ["Job without a name cannot be decoded: metadata.name is missing"],
     ],
     [
       "a manifest",
