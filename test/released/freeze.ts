@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { observe, PARTS } from "./parts.ts";
@@ -18,7 +18,10 @@ export async function freeze(product: Product, folder: string): Promise<void> {
   const draft = join(temporary, basename(folder));
   try {
     const sources = [latest.folder, folder].map((from) => join(from, "config")).filter(existsSync);
-    for (const source of sources) cpSync(source, join(draft, "config"), { recursive: true });
+    mkdirSync(join(draft, "config"), { recursive: true });
+    // Many files are links into earlier releases. A copy of a link would let the next source overwrite such a release.
+    for (const source of sources)
+      for (const file of readdirSync(source)) copyFileSync(join(source, file), join(draft, "config", file));
     for (const store of [freezeRecording, freezeStateDir]) {
       using workspace = new Workspace(product, draft);
       await store(workspace, draft);

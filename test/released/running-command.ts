@@ -11,9 +11,8 @@ export class RunningCommand implements AsyncDisposable {
   readonly #closed: Promise<unknown>;
   #log = "";
 
-  constructor({ folder, env }: Workspace, args: readonly string[], nodeFlags: readonly string[] = []) {
-    const argv = [...nodeFlags, BIN, ...args];
-    this.#child = spawn(process.execPath, argv, { cwd: folder, env, stdio: ["ignore", "ignore", "pipe"] });
+  constructor({ folder, env }: Workspace, args: readonly string[]) {
+    this.#child = spawn(process.execPath, [BIN, ...args], { cwd: folder, env, stdio: ["ignore", "ignore", "pipe"] });
     this.#child.stderr?.on("data", (bytes: Buffer) => (this.#log += bytes.toString()));
     this.#closed = once(this.#child, "close");
   }

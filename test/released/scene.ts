@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { type Clock, systemClock } from "../../src/library/base/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { KUBECONFIG, type Workspace } from "./workspace.ts";
@@ -50,8 +51,8 @@ export class Scene implements AsyncDisposable {
   }
 
   /** Writes the kubeconfig of the workspace. */
-  static async start(workspace: Workspace): Promise<Scene> {
-    const cluster = await EmbeddedCluster.start({ http: true });
+  static async start(workspace: Workspace, clock: Clock = systemClock): Promise<Scene> {
+    const cluster = await EmbeddedCluster.start({ http: true, clock });
     workspace.write(KUBECONFIG, cluster.kubeconfig());
     const scene = new Scene(cluster);
     await once(scene.#target.listen(0, "127.0.0.1"), "listening");

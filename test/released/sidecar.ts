@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { systemClock } from "../../src/library/base/index.ts";
 import { freePort } from "../real/harness/daemon.ts";
 import type { Finding } from "./results.ts";
 import { RunningCommand } from "./running-command.ts";
@@ -77,9 +78,11 @@ function settingsFor(workspace: Workspace, { targetPort }: Scene): string {
 
 /** Lets the product write a state directory into the folder of a new release. */
 export async function freezeStateDir(workspace: Workspace, folder: string): Promise<void> {
-  await using scene = await Scene.start(workspace);
+  // The sidecar goes by the API server's time.
+  const shiftMs = Date.now() - STATE_TIME;
+  await using scene = await Scene.start(workspace, { ...systemClock, now: () => Date.now() - shiftMs });
   mkdirSync(workspace.path(STATE_DIR));
-  workspace.write("past.js", `const { now } = Date, shift = now() - ${STATE_TIME}; Date.now = () => now() - shift;`);
+
   const removeRun = scene.addFailedRun("2026-01-02T03:00:00Z");
   const use = async (sidecar: RunningCommand, listeners: Listeners): Promise<void> => {
     await waitForFinding(sidecar, listeners);
@@ -89,7 +92,7 @@ export async function freezeStateDir(workspace: Workspace, folder: string): Prom
       return existsSync(workspace.path(STATE_FILE)) && workspace.read(STATE_FILE).includes("BackoffLimitExceeded");
     });
   };
-  await withSidecar(workspace, settingsFor(workspace, scene), use, ["--import", "./past.js"]);
+  await withSidecar(workspace, settingsFor(workspace, scene), use);
   cpSync(workspace.path(STATE_DIR), join(folder, STATE_DIR), { recursive: true });
 }
 
@@ -98,7 +101,6 @@ async function withSidecar<T>(
   workspace: Workspace,
   config: string,
   use: (sidecar: RunningCommand, listeners: Listeners) => Promise<T>,
-  nodeFlags: readonly string[] = [],
 ): Promise<T> {
   const ports = await Promise.all([freePort(), freePort(), freePort()]);
   const [metrics, health, status] = ports.map((port) => `127.0.0.1:${port}`);
@@ -107,7 +109,7 @@ async function withSidecar<T>(
     `--health-probe-bind-address=${health}`,
     `--status-bind-address=${status}`,
   ];
-  await using sidecar = new RunningCommand(workspace, ["run", "--config", config, ...flags], nodeFlags);
+  await using sidecar = new RunningCommand(workspace, ["run", "--config", config, ...flags]);
   const listeners = { metrics: `http://${metrics}`, health: `http://${health}`, status: `http://${status}` };
   await sidecar.until("readiness", () =>
     fetch(`${listeners.health}/readyz`).then(
