@@ -1,0 +1,1 @@
+../../9d027f4/config/owners.yaml

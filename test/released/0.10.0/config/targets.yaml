@@ -1,0 +1,1 @@
+../../1b75fa5/config/targets.yaml
