@@ -401,10 +401,10 @@ spec:
               and more{{ end }}{{ end }}){{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
               UTC){{ end }}{{ end }}
             description: >-
-              They won't alert individually until they have recovered. stalewatch controllers lists the failing objects.
-              Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch
-              -- {{ end }}stalewatch jobs{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" ""
-              . }}{{ end }}
+              They won't alert individually until they have recovered. For failing objects, replace jobs with
+              controllers in the following command. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+              "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.sidecar }}
+              --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
     - name: stalewatch.skips
       rules:
         # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of

@@ -211,7 +211,7 @@ export const jobCases: readonly RuleCase[] = [
     labels: { severity: "warning" },
     summary: "Workloads and types with problems from before Stalewatch was installed: 1 (shop/report)",
     description:
-      "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: stalewatch jobs",
+      "They won't alert individually until they have recovered. For failing objects, replace jobs with controllers in the following command. Next: stalewatch jobs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     firing: {
       "the sidecar restarts": restarted(-101, {}),

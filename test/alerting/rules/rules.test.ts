@@ -223,7 +223,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         severity: "warning",
         summary: expect.stringMatching(/ was installed: 200 \(shop\/job-0, shop\/job-1, .* and more\)$/),
         description:
-          "They won't alert individually until they have recovered. stalewatch controllers lists the failing objects. Next: stalewatch jobs",
+          "They won't alert individually until they have recovered. For failing objects, replace jobs with controllers in the following command. Next: stalewatch jobs",
       },
     ]);
   });
