@@ -66,7 +66,7 @@ groups:
       - record: instance:stalewatch_internal_crashing:group
         expr: |-
           changes(process_start_time_seconds[30m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
-          or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
+          or up and resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
             unless on (cluster, namespace, job, instance) process_start_time_seconds
       # When each operator process was last seen, under its latest name. It's forgotten a day after the next rule
       # drops it.
@@ -77,20 +77,28 @@ groups:
             or last_over_time(instance:stalewatch_internal_expected:timestamp[1d])
           )
       # The operator processes that should be running: those that are still a target, and the last one of a
-      # workload whose new pods have never worked. A dead target exports no name, so the last branch has to guess:
-      # for an hour, it expects a named program that has vanished while its job has a new target that is down.
+      # workload whose new pods have never worked. A dead target exports no name, so the last two branches have to
+      # guess. For an hour, a named program that has vanished is expected if there's a new target that is down,
+      # and either its workload still exists or a target is only named after the job. Without a pod label, it then
+      # stays expected while all targets of its job are down.
       - record: instance:stalewatch_internal_expected:timestamp
         expr: |-
           instance:stalewatch_internal_known:timestamp
-            and on (cluster, namespace, job, instance, program_id) instance:stalewatch_internal_program:info
+            and on (cluster, job, program_id, instance) instance:stalewatch_internal_program:info
           or instance:stalewatch_internal_known:timestamp
-            and on (cluster, namespace, job, instance, pod) (up == 0 or up and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group)
+            and on (cluster, namespace, job, instance, pod) (up == 0 or instance:stalewatch_internal_crashing:group)
           or topk by (cluster, job, program_id) (1, instance:stalewatch_internal_known:timestamp)
             and on (cluster, job, program_id) instance:stalewatch_internal_program:info
             unless on (cluster, job, program_id) instance:stalewatch_internal_operator:timestamp
           or instance:stalewatch_internal_known:timestamp{exported!=""} > time() - 3600
-            and on (cluster, namespace, job, service) (up == 0 unless up offset 1h)
+            and on (cluster, namespace, job) (up == 0 unless up offset 1h)
+            and on (cluster, program_id) (
+              instance:stalewatch_internal_program:info
+              or label_join(instance:stalewatch_internal_known:timestamp, "program", "", "job") and on (cluster, job, program) instance:stalewatch_internal_program:info
+            )
             unless on (cluster, namespace, job, program) instance:stalewatch_internal_operator:timestamp
+          or instance:stalewatch_internal_expected:timestamp{pod=""} < time() - 600
+            and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
       # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
       # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
       - record: instance:stalewatch_internal_health:score
@@ -103,10 +111,9 @@ groups:
           )
           or 2 * instance:stalewatch_internal_program:info
             and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-          or 1 * instance:stalewatch_internal_program:info
+          or instance:stalewatch_internal_program:info
             and on (cluster, namespace, job, instance) leader_election_master_status
-          or 3 * instance:stalewatch_internal_program:info
-            and on (cluster, namespace, job, instance) instance:stalewatch_internal_operator:timestamp
+          or 3 * instance:stalewatch_internal_operator:timestamp ^ 0
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.

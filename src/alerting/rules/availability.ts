@@ -40,10 +40,9 @@ const controllerDown: AlertRule = {
 )
 or 2 * ${NAMES}
   and on (${INSTANCE}) ${CRASHING}
-or 1 * ${NAMES}
+or ${NAMES}
   and on (${INSTANCE}) ${LEADER}
-or 3 * ${NAMES}
-  and on (${INSTANCE}) ${OPERATORS}`,
+or 3 * ${OPERATORS} ^ 0`,
   },
   expr: `max by (${ABOUT_PROGRAM}) (
   ${recent(HEALTH)}
@@ -131,7 +130,7 @@ unless on (${INSTANCE}) stalewatch_check_threshold_seconds`,
     [CRASHING]: `# The processes that have restarted twice in 30 minutes, most recently within the last 5. For a process that
 # doesn't export its start time, two outages in 20 minutes count instead.
 changes(${START}[30m]) > 1 and timestamp(${START}) - ${START} < 300
-or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
+or up and resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
   unless on (${INSTANCE}) ${START}`,
     [KNOWN]: `# When each operator process was last seen, under its latest name. It's forgotten a day after the next rule drops it.
 topk by (${INSTANCE}) (1,
@@ -139,18 +138,25 @@ topk by (${INSTANCE}) (1,
   or last_over_time(${EXPECTED}[1d])
 )`,
     [EXPECTED]: `# The operator processes that should be running: those that are still a target, and the last one of a workload
-# whose new pods have never worked. A dead target exports no name, so the last branch has to guess: for an hour, it expects
-# a named program that has vanished while its job has a new target that is down.
+# whose new pods have never worked. A dead target exports no name, so the last two branches have to guess. For an hour, a
+# named program that has vanished is expected if there's a new target that is down, and either its workload still exists or a
+# target is only named after the job. Without a pod label, it then stays expected while all targets of its job are down.
 ${KNOWN}
-  and on (${INSTANCE}, program_id) ${NAMES}
+  and on (${WORKLOAD}, instance) ${NAMES}
 or ${KNOWN}
-  and on (${INSTANCE}, pod) (up == 0 or up and on (${INSTANCE}) ${CRASHING})
+  and on (${INSTANCE}, pod) (up == 0 or ${CRASHING})
 or topk by (${WORKLOAD}) (1, ${KNOWN})
   and on (${WORKLOAD}) ${NAMES}
   unless on (${WORKLOAD}) ${OPERATORS}
 or ${KNOWN}{exported!=""} > time() - 3600
-  and on (${JOB}, service) (up == 0 unless up offset 1h)
-  unless on (${JOB}, program) ${OPERATORS}`,
+  and on (${JOB}) (up == 0 unless up offset 1h)
+  and on (cluster, program_id) (
+    ${NAMES}
+    or label_join(${KNOWN}, "program", "", "job") and on (cluster, job, program) ${NAMES}
+  )
+  unless on (${JOB}, program) ${OPERATORS}
+or ${EXPECTED}{pod=""} < time() - 600
+  and on (${JOB}) max by (${JOB}) (up) == 0`,
   },
   alerts: [controllerDown, controllerRestarting, controllerGone],
 };

@@ -263,12 +263,28 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
         "ControllerDown charts 82-135",
         "ControllerGone charts 139-195",
       ],
+      "such a rollout of the job's only target": [
+        [pod(HELM, { ...OLD, ...NAMED_ONLY }), pod(NEW_HELM, { ...DEAD, ...NAMED_ONLY })],
+        "ControllerDown charts 82-221",
+      ],
+      "such a rollout that is undone after 80 minutes": [
+        [
+          pod(HELM, { ...OLD, ...NAMED_ONLY }),
+          pod(NEW_HELM, { ...DEAD, until: 150, ...NAMED_ONLY }),
+          pod("helm-7d9f8b6c55-b7tlm", { from: 150, ...NAMED_ONLY }),
+        ],
+        "ControllerDown charts 82-156",
+      ],
       "a removal without a pod label, beside a dead target": [
         [pod(HELM, { ...OLD, ...NAMED_ONLY }), target("web", { diesAt: 0, ...NAMED_ONLY })],
         GONE,
       ],
       "a removal beside a dead target of another workload": [
         [pod(HELM, { ...OLD, exports: "charts" }), target(SOURCE, DIES)],
+        GONE,
+      ],
+      "a removal while another workload gets a dead target": [
+        [pod(HELM, { ...OLD, exports: "charts" }), target(SOURCE, DEAD)],
         GONE,
       ],
       "a removal while another Service gets a dead target": [
