@@ -15,9 +15,11 @@ export interface Naming {
  * work in a cluster without that rule, where the scrape job stands in for the name.
  */
 export function withProgram(expr: string, { record = LISTED, metric = "workqueue_adds_total" }: Naming = {}): string {
+  // The rule doesn't name a process of which Prometheus keeps nothing but its cache versions.
+  const unnamed = metric === "informer_store_resource_version" ? INSTANCE : "cluster";
   return `(${expr})
   * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${record}{${CLUSTER}}
-    or label_replace(${metric}{${CLUSTER}}, "program", "$1", "job", "(.*)") unless on (cluster) ${NAMES}{${CLUSTER}}) ^ 0`;
+    or label_replace(${metric}{${CLUSTER}}, "program", "$1", "job", "(.*)") unless on (${unnamed}) ${NAMES}{${CLUSTER}}) ^ 0`;
 }
 
 export function exceptStandbys(series: string): string {

@@ -322,6 +322,14 @@ describe.skipIf(promtoolMissing)("the graphs about caches", () => {
     expect(shown("Versions behind the head", [version, head])).toEqual(["runner: jobs cache: 200"]);
   });
 
+  it("show a process of which only the cache versions are kept", () => {
+    const labels = { ...version.labels, job: "kcm", instance: "b" };
+    const series = [...withQueues([version]), head, { ...version, metric: "informer_store_resource_version", labels }];
+    const queries = panelNamed("controllers", "Versions behind the head").targets.map(({ expr }) => filledIn(expr));
+    const lines = labelledResults(queries, series, 20, NAMING_RULES).flat();
+    expect(lines.map((line) => line.labels["program"])).toEqual(["runner", "kcm"]);
+  });
+
   it("show requeues by interval, and not the retries of queues", () => {
     expect(shown("Requeues by interval", [retries, fired])).toEqual(["runner: Poll interval, machine: 30"]);
     expect(shown("Requeues by interval", [retries])).toEqual([]);
