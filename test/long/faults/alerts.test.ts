@@ -46,8 +46,8 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
   beforeAll(async () => {
     loadGrafana();
     await monitored.start();
-    // Shards are separate workloads, whereas Jobs that differ only in a long number would count as runs of one.
-    const shards = Array.from({ length: 200 }, (_, index) => `export-shard-${index}`);
+    // A padded number names a shard, whereas Jobs that differ only in another long number would count as runs of one.
+    const shards = Array.from({ length: 200 }, (_, index) => `export-shard-${String(index).padStart(4, "0")}`);
     await forEach(shards, (name) => createJob(monitored.cluster, "legacy", name));
     await eventually(
       "their pods have waited since an earlier second",

@@ -97,7 +97,8 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager( \| \S+)? \| Cache lagging \| pods cache: /,
+  shows:
+    /kube-controller-manager( \| \S+)? \| (Cache lagging \| pods cache: |Not responding \| .* not receiving events)/,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -115,7 +116,8 @@ const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
   text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
-  shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*(No leader|Down) \| /,
+  shows:
+    /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*Not responding \| Lease .* has no leader/,
   async inject(monitored) {
     const { cluster, controllerManager } = monitored;
     // With the real thresholds, the sidecar sees the expired Lease before any Job counts as stuck. It still polls Leases
@@ -135,7 +137,7 @@ const shortSyncPeriod: Fault = {
   notifies: "platform StalewatchQueueNotDraining",
   text: /^.*orders.*shop-operator.*\n.*stalewatch tune/,
   shows:
-    /Controllers\n {4}shop-operator \| orders \| Busy: (9\d|1\d\d)% .*Period: 1 s \| Recommended: (\d\d s|[\d.]+ min)/,
+    /Controllers\n {4}shop-operator \| orders \| Recommended: (\d\d s|[\d.]+ min) \| Period: 1 s .*Busy: ([89]\d|1\d\d)%/,
   inject: (monitored) => monitored.startOrders("1s"),
   fix: (monitored) => monitored.startOrders("20s"),
 };

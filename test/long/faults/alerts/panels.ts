@@ -16,11 +16,11 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
 
 /** Matches the queries that need native histograms, or a metric that only some programs have. Quick tests cover them. */
 const OF_OTHER_PROGRAMS =
-  />= 0 unless \w+_count|stale_sync_timeouts|consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
+  />= 0 unless \w+_count|stale_sync_timeouts|_estimated_objects|_unfinished_work_|unless on \([^)]*\) last_over_time\((?:stalewatch_work_|controller_runtime_max_)|consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES =
-  /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"|_object_failing_/;
+  /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"|and on \([^)]*\) stalewatch_own_cache_state|_object_failing_/;
 
 /** The queries of a panel, without those that each give one kind of row in a column. Quick tests cause each kind. */
 function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {

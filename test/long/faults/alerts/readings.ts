@@ -130,10 +130,10 @@ const HEALTHY: Patterns = {
 const IMAGE = "TEXTexample.test/mainTEXT | image-pull";
 const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]\d|\d{3}|[\d.]+ K)`);
 
-/** The one stale cache, and what may follow from it. */
+/** The one stale cache, and what may follow from it. With the shortened thresholds, the sidecar's finding may be the worse verdict. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
+    [PROGRAMS]: `kube-controller-manager( | WORD)? | (Cache ${state} | pods cache: |Not responding | TEXT not receiving events).*\n((?!.*Cache (lagging|stalled)).*\n)*`,
     "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
@@ -180,12 +180,13 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...LATE_JOBS,
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
-    [PROGRAMS]: "kube-controller-manager( | WORD)? | (No leader|Down) | .*\nROWS",
+    [PROGRAMS]: "kube-controller-manager( | WORD)? | Not responding | Lease TEXT has no leader.*\nROWS",
     "Versions behind the head": "(?!ROWSkube-controller-manager: )ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
     "Requeue lateness": "ROWS",
+    Resyncs: among("shop-operator | orders | Objects: 100 | Work per resync: TIME | Period: 1 s"),
     [PROGRAMS]: "shop-operator | Queue backlog | Controller orders | .*\nROWS",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
@@ -201,10 +202,10 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   },
   "stopped sidecar": {
     ...each("no sidecar\n", OF_JOBS),
-    ...each("(COUNT|none seen)\n", ["Unfinished", "Succeeded"]),
+    ...each("(COUNT( /hour)?|none seen)\n", ["Unfinished", "Succeeded"]),
     ...each("", [WORST, "CronJobs"]),
     "Silent clusters": "1 in red\n",
-    [PROGRAMS]: among("Stalewatch | Sidecar down | .*"),
+    [PROGRAMS]: among("Stalewatch | Sidecar down"),
     "Versions behind the head": "",
     // Only what covers the time range remains.
     "Are the controllers responding?": "(WORD | Response time: TEXT\n)*",
