@@ -2,7 +2,8 @@
 // user's thresholds, and the sidecar's findings. Each returns a rank, and Grafana shows the words of a program's highest one.
 //
 // When an operator runs out of memory, StalewatchControllerDown fires, and the sidecar has a finding with the memory limit. Both
-// are about one row, and the finding ranks higher, because it names the cause.
+// are about one row, and the finding ranks higher, because it names the cause. A finding without a cause of its own gives way to
+// an alert about a stale cache, which explains it.
 import { copyLabel, INSTANCE, NAMES, relabel, type Relabeling, STALE_INFO } from "../alerting/index.ts";
 import { CLUSTER, PROCESS } from "./panels.ts";
 import { NO_RULES } from "./problem-words.ts";
@@ -26,9 +27,12 @@ or ${RANKS.other + precedence} * ${alerts()}`;
   return `label_join(${relabel(ranks, ["severity", "pending", "alertstate", "pending"])},\n  "status", ":", "severity", "alertname")`;
 }
 
+const CACHE_ALERTS = `ALERTS{${CLUSTER}, alertname=~"Stalewatch(Cache|Watch)(Lagging|Stalled)", alertstate="firing"}`;
+
 // Grafana fills a label that only some series have with "", which would hide the cause from another query. So the alerts with and
 // without a cause have separate queries.
-const OF_PROGRAMS = `max by (${ROW}, status) (${ranked('program_id!="", controller=""', PRECEDENCE.program)})`;
+const OF_PROGRAMS = `max by (${ROW}, status) (${ranked('program_id!="", controller=""', PRECEDENCE.program)}
+  unless on (${ROW}, alertname, severity) ${relabel(CACHE_ALERTS, ["alertname", "StalewatchControllerNotAnswering", "", ""])})`;
 
 const OF_CONTROLLERS = `max by (${ROW}, status, why) (${relabel(
   ranked('program_id!="", controller!="", controller=~"$controller"', PRECEDENCE.controller),
@@ -45,8 +49,10 @@ const OF_CLUSTER = `max by (${ROW}, program, status, why) (${relabel(
   ["why", "$1", "target", "(.*)"],
 )})`;
 
+const SINCE = "stalewatch_controller_finding_since_timestamp_seconds";
+
 function findings(severity: "critical" | "warning"): string {
-  const since = `stalewatch_controller_finding_since_timestamp_seconds{${CLUSTER}, severity="${severity}"}`;
+  const since = `${SINCE}{${CLUSTER}, severity="${severity}"}`;
   return `${RANKS[severity] + PRECEDENCE.finding} * ${since} ^ 0`;
 }
 
@@ -57,6 +63,9 @@ const OF_FINDINGS = `max by (${ROW}, status, why) (label_join(label_replace(
   * on (${FINDING}) group_left (severity) topk by (${FINDING}) (1,
     ${findings("critical")}
     or ${findings("warning")}
+  )
+  unless on (${FINDING}) (
+    ${SINCE}{${CLUSTER}, check="no-answer", cause=~"|empty-queue|stale-cache"} and on (${ROW}) ${CACHE_ALERTS}
   ),
   "why", "$1", "message", "(.*)"),
   "status", ":", "severity", "check"))`;

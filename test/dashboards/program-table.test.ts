@@ -124,12 +124,12 @@ function statuses(series: readonly Series[], view: TableView = {}): string[] {
 }
 
 /** What the sidecar exports about a program that it finds not responding. */
-function finding(workload: string, severity: string, message: string): Series[] {
+function finding(workload: string, severity: string, message: string, cause = ""): Series[] {
   const names = { program: workload, program_id: `prod/${workload}`, controller: "backup" };
   const labels = { ...names, check: "no-answer" };
   return sidecar(
     steady("stalewatch_controller_status", { ...names, status: "ok" }, 0),
-    fromMinute(15, "stalewatch_controller_finding_since_timestamp_seconds", { ...labels, severity }, 300),
+    fromMinute(15, "stalewatch_controller_finding_since_timestamp_seconds", { ...labels, severity, cause }, 300),
     fromMinute(15, "stalewatch_controller_finding_info", { ...labels, message }, 1),
   );
 }
@@ -255,6 +255,15 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       const message = "<b>$1</b> ran out of memory";
       const series = [...dead(5, plain("shop", {}, exported("orders"))), ...finding("shop", severity, message)];
       expect(rows(series, { colored: "Status" })).toMatchObject([{ Status, Cause: message }]);
+    });
+
+    it.each([
+      ["empty-queue", "Cache stalled", "jobs cache: stalled"],
+      ["not-running", "Not responding", "Objects are waiting"],
+    ])("with a stalled cache and a finding whose cause is %s shows %s", (cause, Status, Cause) => {
+      const all = [...stalledTarget("shop", "prod/shop"), ...finding("shop", "critical", "Objects are waiting", cause)];
+      const series = [...new Map(all.map((one) => [JSON.stringify([one.metric, one.labels]), one])).values()];
+      expect(rows(series)).toMatchObject([{ Status, Cause }]);
     });
 
     it("has one row for a program whose exported name the sidecar doesn't know", () => {

@@ -97,8 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows:
-    /kube-controller-manager( \| \S+)? \| (Cache lagging \| pods cache: |Not responding \| .* not receiving events)/,
+  shows: /kube-controller-manager( \| \S+)? \| Cache lagging \| pods cache: /,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };

@@ -130,10 +130,10 @@ const HEALTHY: Patterns = {
 const IMAGE = "TEXTexample.test/mainTEXT | image-pull";
 const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]\d|\d{3}|[\d.]+ K)`);
 
-/** The one stale cache, and what may follow from it. With the shortened thresholds, the sidecar's finding may be the worse verdict. */
+/** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    [PROGRAMS]: `kube-controller-manager( | WORD)? | (Cache ${state} | pods cache: |Not responding | TEXT not receiving events).*\n((?!.*Cache (lagging|stalled)).*\n)*`,
+    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
     "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
