@@ -8,7 +8,14 @@ import { type Drawing, type DrawOptions, Easel } from "../../../tools/grafana/dr
 import { flawsOf } from "../../../tools/grafana/flaws.ts";
 import { notifiedAlerts } from "../../alerting/notifications.ts";
 import { headOf, type Notification, textOf } from "../../real/alerts/monitoring.ts";
-import { describeReal, pause, type Prometheus, RealCluster, requireTool } from "../../real/harness/index.ts";
+import {
+  describeReal,
+  eventually,
+  pause,
+  type Prometheus,
+  RealCluster,
+  requireTool,
+} from "../../real/harness/index.ts";
 import { FAULTS } from "./ordinary-stack/faults.ts";
 import { GROUP, Installation, PROGRAM } from "./ordinary-stack/installation.ts";
 import { monitor, printed } from "./ordinary-stack/monitoring.ts";
@@ -82,6 +89,10 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
     for (const [installation, { behindProxy = false }] of faults) await installation.start(running, behindProxy);
     const monitoring = await monitor(stack, cluster, [healthy, ...faults.keys()]);
     prometheus = monitoring.prometheus;
+    // Until the rule that names programs has run, the graphs show every scrape job, so the drawings have to begin later.
+    const named = "count_over_time(instance:stalewatch_internal_program:info[5m]) > 1";
+    const wait = { timeoutMs: 5 * MINUTE_MS, everyMs: 2_000 };
+    await eventually("the programs have names", async () => (await prometheus.query(named)).length > 0, wait);
     await pause(HEALTHY_MINUTES * MINUTE_MS);
     end("healthy");
     await Promise.all(Array.from(faults, ([installation, { cause }]) => cause(installation)));

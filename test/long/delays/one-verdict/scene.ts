@@ -74,7 +74,7 @@ interface TracedSkips {
 export interface Observations {
   readonly phases: Readonly<Record<Phase, { readonly from: number; readonly samples: readonly Sample[] }>>;
   readonly screens: Readonly<Record<Moment, Screens>>;
-  /** The first notification about the controller of the library, if it arrived before the freeze. */
+  /** The sidecar's notification about the controller of the library, if it arrived before the freeze. */
   readonly notified: { readonly afterMs: number; readonly notification: Notification } | undefined;
   readonly notifications: readonly Notification[];
   /** What `tune` prints about the Go operators at the end of the phase `late`. */
@@ -102,7 +102,7 @@ export async function playScene(): Promise<Observations> {
   let notified: Observations["notified"];
   const late = await sampleUntil(stage, (afterMs) => {
     const notification = monitoring.notifications.find(({ alerts }) =>
-      alerts.some(({ labels }) => programOf(labels) === "machines"),
+      alerts.some(({ labels }) => programOf(labels) === "machines" && labels["alertname"] === "StalewatchCacheLagging"),
     );
     notified ??= notification && { afterMs, notification };
     return afterMs >= (notified ? LATE_AT_LEAST_MS : NOTIFIED_WITHIN_MS);
