@@ -1,7 +1,7 @@
 // Tells apart what Jobs work on. A chart that backs up three sites may name the site only in an environment variable, so
 // neither the names nor the labels of its Jobs differ. Their pod templates do, but those are large and may hold passwords,
 // so caches keep only two short hashes, in one number.
-import { hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json } from "../../base/index.ts";
 import { type FieldSpec, map, message, messages, shape, type Shape, string, strings } from "../shape.ts";
 
@@ -94,7 +94,9 @@ function hashSpec(spec: unknown): number | undefined {
 
 /** Returns 0 only if there are no parts. */
 function shortHash(parts: readonly unknown[]): number {
-  return parts.length > 0 ? Number.parseInt(hash("sha256", JSON.stringify(parts)).slice(0, 3), 16) || 1 : 0;
+  if (parts.length === 0) return 0;
+  // Importing `hash` instead would keep Node 20 from getting as far as the check of its version.
+  return Number.parseInt(createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 3), 16) || 1;
 }
 
 /** Returns the values of the shape's fields that aren't empty, in the order of the shape. */
