@@ -203,8 +203,8 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     });
 
     test("with 500 findings", async () => {
-      // Shards are separate workloads, whereas Jobs that differ only in a long number would share a row.
-      const shards = Array.from({ length: 500 }, (_, index) => `export-shard-${index}`);
+      // A padded number names a shard, whereas Jobs that differ only in another long number would share a row.
+      const shards = Array.from({ length: 500 }, (_, index) => `export-shard-${String(index).padStart(4, "0")}`);
       const url = await watched("many", shards);
       const page = await open(url);
       await shows(page, "#count-stuck", "500 warnings");
