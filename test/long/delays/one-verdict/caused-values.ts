@@ -108,7 +108,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
     requeues_total: [value("quiet", undefined, AT_LEAST_THE_BEATS, BEATS)],
     "Programs, worst first": [
-      value("frozen", /^reports .*Lag$/, [120, 230], FREEZE),
+      // The sidecar doesn't know the workload behind a fixed URL, so its measurement has a row of its own.
+      value("frozen", /^reports Cache .*Lag$/, [120, 230], FREEZE),
       value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
