@@ -191,7 +191,8 @@ describe("the status page", () => {
   it("writes commands the way the user starts Stalewatch", async () => {
     addFailedJob();
     await using sidecar = await startSidecar(cluster);
-    const { value: state } = await eventsOf(sidecar, "?once").next();
+    const { value: fields = {} } = await eventsOf(sidecar, "?once").next();
+    const state = monitorLayout.findings?.unpack(fields);
     const process = { ...state?.process, program: "npx stalewatch" };
     const view = parseView("finding=default/Job/import/job-failed");
     const { text } = renderMain(monitorLayout, { state: { ...state, process } as JobsPage["state"], view, now: 0 });
@@ -537,18 +538,18 @@ describe("the event stream", () => {
     expect(heartbeat).not.toHaveProperty("findings");
   });
 
-  it("packs the problems after the first 50, and the page restores each whole", async () => {
+  it("packs the problems, and the page restores each whole", async () => {
     // The last two names also occur in the keys and the texts of a problem.
-    const names = [...Array.from({ length: 50 }, (_, index) => `job-${index}`), "n", "name"];
+    const names = ["job-0", "n", "name"];
     for (const name of names) addRejectedJob(name, { quota: `for-${name}` });
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 20 * MINUTE });
     const { value: fields = {} } = await eventsOf(sidecar, "?once").next();
-    expect(fields.findings?.problems).toHaveLength(50);
+    expect(fields.findings?.problems).toEqual([]);
     const problems = monitorLayout.findings?.unpack(fields).findings?.problems ?? [];
     expect(problems.map(({ finding }) => finding.object.name).toSorted()).toEqual(names.toSorted());
     const withoutName = problems.map((problem) => {
-      return JSON.stringify(problem).replaceAll(/\b(job-\d+|n|name)\b/g, "NAME");
+      return JSON.stringify(problem).replaceAll(/\b(job-0|n|name)\b/g, "NAME");
     });
     expect(new Set(withoutName).size).toBe(1);
   });
