@@ -232,13 +232,16 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
-            }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
-            cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.work_name "") $labels.check | query) (printf `time() *
+            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
+            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
+            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
             $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
             is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}{{ end }}
@@ -260,13 +263,16 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
-            }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
-            cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.work_name "") $labels.check | query) (printf `time() *
+            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
+            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
+            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
             $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
             has failed: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}{{ end }}
@@ -288,13 +294,16 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `time() *
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
             stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
             check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query }}{{ with . | first }}{{ with .Labels }}{{ .subject }} {{ .state
-            }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First
-            cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
+            $labels.work_name "") $labels.check | query) (printf `time() *
+            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
+            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
+            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
             $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
             is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}{{ end }}
@@ -323,12 +332,14 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time() *
-            stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause
-            (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if
-            not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{ .message }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as of {{
-            .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with or (printf
+            `time() * stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "")
+            $labels.cause (or $labels.namespace ".*") | query) (printf `time() *
+            last_over_time(stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}[150s])` (or
+            $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query) }}{{ with sortByLabel "owner_name" .
+            | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{ .message
+            }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ with $labels.sidecar
             }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{

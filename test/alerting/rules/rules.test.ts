@@ -402,6 +402,17 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([{ summary }]);
   });
 
+  it("keeps the cause in a notification that is sent during a lost scrape", () => {
+    const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
+    const series = withDecisions([sidecar, finding, message]).map((one) => ({
+      ...one,
+      isLost: (minute: number) => minute === 8,
+    }));
+    expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 8 })).toMatchObject([
+      { summary: "CronJob shop/report has failed: exited with code 1" },
+    ]);
+  });
+
   it("merges findings of two severities if the user overrides the severity", () => {
     const series = withDecisions([sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })]);
     const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });
