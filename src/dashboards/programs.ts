@@ -8,15 +8,17 @@ export interface Naming {
   readonly record?: string;
   /** A metric of every process that should be shown if the rules aren't loaded. Defaults to that of a work queue. */
   readonly metric?: string;
+  /** Whether the recording rule may not know some of these processes. Their scrape job then names them even if the rules are loaded. */
+  readonly hasUnnamed?: boolean;
 }
 
 /**
  * Adds the `program` label to series with the labels of a process. It comes from the recording rule, as in the alerts. A graph must also
  * work in a cluster without that rule, where the scrape job stands in for the name.
  */
-export function withProgram(expr: string, { record = LISTED, metric = "workqueue_adds_total" }: Naming = {}): string {
-  // The rule doesn't name a process of which Prometheus keeps nothing but its cache versions.
-  const unnamed = metric === "informer_store_resource_version" ? INSTANCE : "cluster";
+export function withProgram(expr: string, naming: Naming = {}): string {
+  const { record = LISTED, metric = "workqueue_adds_total", hasUnnamed = false } = naming;
+  const unnamed = hasUnnamed ? INSTANCE : "cluster";
   return `(${expr})
   * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${record}{${CLUSTER}}
     or label_replace(${metric}{${CLUSTER}}, "program", "$1", "job", "(.*)") unless on (${unnamed}) ${NAMES}{${CLUSTER}}) ^ 0`;
