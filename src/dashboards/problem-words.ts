@@ -18,7 +18,7 @@ const ALERTS: Readonly<Record<string, string>> = {
   ControllerDown: "Down",
   ControllerRestarting: "Restarting",
   ControllerGone: "Gone",
-  ControllerNotAnswering: "Not responding",
+  ControllerNotAnswering: "Not working",
   ControllerStopped: "Stopped",
   WorkerHung: "Worker stuck",
   QueueNotDraining: "Queue backlog",
@@ -36,7 +36,7 @@ const ALERTS: Readonly<Record<string, string>> = {
 };
 
 /** By the check of the sidecar's finding. */
-const FINDINGS: Readonly<Record<string, string>> = { "no-answer": "Not responding", "write-loop": "Write loop" };
+const FINDINGS: Readonly<Record<string, string>> = { "no-answer": "Not working", "write-loop": "Write loop" };
 
 const PROBLEMS = [
   ...Object.entries(ALERTS).map(([name, text]) => [`Stalewatch${name}`, text] as const),

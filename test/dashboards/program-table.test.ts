@@ -172,7 +172,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
   it("says that the recording rule is missing, and still shows the sidecar's findings", () => {
     const series = [...plain("shop"), ...finding("backups", "critical", "It has no ready pod")];
     expect(statuses(series, { rules: { groups: [] } })).toEqual([
-      "backups | Not responding (red)",
+      "backups | Not working (red)",
       "Stalewatch | No rules (blue)",
     ]);
   });
@@ -250,7 +250,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
 
     it.each([
       ["warning", "Down (red)"],
-      ["critical", "Not responding (red)"],
+      ["critical", "Not working (red)"],
     ])("shows the cause from a %s finding as it is, in the one row of a dead program", (severity, Status) => {
       const message = "<b>$1</b> ran out of memory";
       const series = [...dead(5, plain("shop", {}, exported("orders"))), ...finding("shop", severity, message)];
@@ -259,7 +259,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
 
     it.each([
       ["empty-queue", "Cache stalled", "jobs cache: stalled"],
-      ["not-running", "Not responding", "Objects are waiting"],
+      ["not-running", "Not working", "Objects are waiting"],
     ])("with a stalled cache and a finding whose cause is %s shows %s", (cause, Status, Cause) => {
       const all = [...stalledTarget("shop", "prod/shop"), ...finding("shop", "critical", "Objects are waiting", cause)];
       const series = [...new Map(all.map((one) => [JSON.stringify([one.metric, one.labels]), one])).values()];
@@ -268,7 +268,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
 
     it("has one row for a program whose exported name the sidecar doesn't know", () => {
       const series = [...plain("shop", {}, exported("orders")), ...finding("shop", "warning", "Objects are waiting")];
-      expect(statuses(series)).toEqual(["orders | Not responding (orange)"]);
+      expect(statuses(series)).toEqual(["orders | Not working (orange)"]);
     });
 
     it("doesn't count the queues of a sidecar in an operator's pod", () => {

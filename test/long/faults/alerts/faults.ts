@@ -115,8 +115,7 @@ const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
   text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
-  shows:
-    /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*Not responding \| Lease .* has no leader/,
+  shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*Not working \| Lease .* has no leader/,
   async inject(monitored) {
     const { cluster, controllerManager } = monitored;
     // With the real thresholds, the sidecar sees the expired Lease before any Job counts as stuck. It still polls Leases

@@ -180,7 +180,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...LATE_JOBS,
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
-    [PROGRAMS]: "kube-controller-manager( | WORD)? | Not responding | Lease TEXT has no leader.*\nROWS",
+    [PROGRAMS]: "kube-controller-manager( | WORD)? | Not working | Lease TEXT has no leader.*\nROWS",
     "Versions behind the head": "(?!ROWSkube-controller-manager: )ROWS",
   },
   "short sync period": {
