@@ -554,6 +554,15 @@ describe("the event stream", () => {
     expect(new Set(withoutName).size).toBe(1);
   });
 
+  it("keeps the problems that arrive unpacked, as after a rollback to 0.9.0", async () => {
+    addRejectedJob("import", { quota: "for-import" });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 20 * MINUTE });
+    const { value: fields = {} } = await eventsOf(sidecar, "?once").next();
+    const plain = monitorLayout.findings?.unpack(fields) ?? {};
+    expect(monitorLayout.findings?.unpack(plain).findings?.problems).toHaveLength(1);
+  });
+
   // Without a socket, because the size of its buffers depends on the machine.
   it("skips events for a slow reader, and then sends the full state", async () => {
     const { clock } = cluster;

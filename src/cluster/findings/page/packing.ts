@@ -17,11 +17,11 @@ export function packFindings<S extends FindingsState>(state: S): S {
   return { ...state, findings };
 }
 
-/** Reverses `packFindings` for the fields of one event. */
+/** Reverses `packFindings` for the fields of one event. An open page outlives a rollback, and 0.9.0 doesn't pack the worst problems. */
 export function unpackFindings<S extends FindingsState>(fields: Partial<S>): Partial<S> {
   if (!fields.findings) return fields;
-  const { packedProblems = [], ...others }: PackedFindings = fields.findings;
-  return { ...fields, findings: { ...others, problems: packedProblems.map(unpack) } };
+  const { problems, packedProblems = [], ...others }: PackedFindings = fields.findings;
+  return { ...fields, findings: { ...others, problems: [...problems, ...packedProblems.map(unpack)] } };
 }
 
 function pack(problem: PageProblem): PackedProblem {
