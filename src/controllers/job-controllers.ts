@@ -13,7 +13,7 @@ import type { DelayAccount } from "./delays/delay-account.ts";
 import { controllerFinding, type ControllerProblem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
 import { describeStop, diagnose, processFacts } from "./process/diagnosis.ts";
-import { causeInTarget } from "./process/target-metrics.ts";
+import { type CachedType, causeInTarget } from "./process/target-metrics.ts";
 import type { ControllerProcess } from "./process/processes.ts";
 import type { QueryContext } from "./row.ts";
 import { baseStatus, responseView, timeOrNull, workloadView } from "./views.ts";
@@ -47,6 +47,11 @@ interface JobSources {
 }
 
 const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.job, cronjob: controllerCause.cronJob };
+
+const CHILDREN: Readonly<Record<JobController, CachedType>> = {
+  job: { group: "", resource: "pods" },
+  cronjob: { group: "batch", resource: "jobs" },
+};
 
 /** Builds the rows of the Job and CronJob controllers from the findings of Jobs and CronJobs that blame them. Those raise the alert. */
 export function jobControllerViews(sources: JobSources, options: QueryContext): readonly ControllerView[] {
@@ -113,7 +118,7 @@ function waitingJobsProblem(
   if (!first) return undefined;
   const unreconciled = waiting.filter(({ since }) => !(lastReconcileAt > Date.parse(since ?? "")));
   const severity = first.severity === "critical" && unreconciled.length > 1 ? "critical" : "warning";
-  const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
+  const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name, children: CHILDREN[name] };
   const program = diagnose(process, causeInTarget(names, targets));
   const { since, silencedUntil } = first;
   return {

@@ -3,9 +3,13 @@ import type { Profile } from "../../cluster/profiles/index.ts";
 import type { ScrapedProcess } from "../../cluster/sources/index.ts";
 import type { ProcessDiagnosis } from "./diagnosis.ts";
 
-interface QueueNames extends Pick<Profile, "group" | "resource"> {
+export type CachedType = Pick<Profile, "group" | "resource">;
+
+interface QueueNames extends CachedType {
   readonly program: string;
   readonly queue: string;
+  /** The type that the controller creates, if its objects can also wait for a change to one of those. */
+  readonly children?: CachedType;
 }
 
 export const HUNG_SECONDS = 60;
@@ -13,16 +17,20 @@ export const DEEP_QUEUE = 10;
 
 /** Finds in the scraped `/metrics` of a program why its controller does not respond: a stale cache, a hung worker, a deep or empty queue. */
 export function causeInTarget(
-  { program, queue: queueName, group, resource }: QueueNames,
+  { program, queue: queueName, children, ...own }: QueueNames,
   processes: readonly ScrapedProcess[],
 ): ProcessDiagnosis | undefined {
+  const types = children ? [own, children] : [own];
   for (const { name, queues, caches, isThrottled } of processes) {
     const queue = queues.find((other) => other.name === queueName);
-    const cache = caches.find((other) => other.group === group && other.resource === resource);
-    if (!queue && name !== program && cache?.name !== program) continue;
-    if (cache?.state === "lagging" || cache?.state === "stalled") {
+    const used = types.flatMap(
+      ({ group, resource }) => caches.find((other) => other.group === group && other.resource === resource) ?? [],
+    );
+    if (!queue && name !== program && !used.some((cache) => cache.name === program)) continue;
+    const stale = used.find(({ state }) => state === "lagging" || state === "stalled");
+    if (stale) {
       const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
-      return { cause: "stale-cache", remark: `: its ${resource} cache is ${cache.state}`, next };
+      return { cause: "stale-cache", remark: `: its ${stale.resource} cache is ${stale.state}`, next };
     }
     if (queue) return causeOfQueue(queue, isThrottled);
   }

@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import { causeInTarget } from "../../src/controllers/process/target-metrics.ts";
+
+const PROGRAM = "kube-controller-manager";
+const JOB_CONTROLLER = {
+  program: PROGRAM,
+  queue: "job",
+  group: "batch",
+  resource: "jobs",
+  children: { group: "", resource: "pods" },
+};
+
+it.each([
+  ["jobs", ": its jobs cache is lagging"],
+  ["pods", ": its pods cache is lagging"],
+  ["services", ": its work queue is empty, so it is not receiving events"],
+])("explains the Job controller's empty queue while its %s cache is lagging", (lagging, remark) => {
+  const caches = Object.entries({ jobs: "batch", pods: "", services: "" }).map(([resource, group]) => ({
+    name: PROGRAM,
+    group,
+    resource,
+    state: resource === lagging ? "lagging" : "fresh",
+  }));
+  const queues = [{ name: "job", depth: 0, longestRunningSeconds: 0 }];
+  expect(causeInTarget(JOB_CONTROLLER, [{ name: PROGRAM, queues, caches, isThrottled: false }])?.remark).toBe(remark);
+});
