@@ -3,7 +3,7 @@
 //
 // When an operator runs out of memory, StalewatchControllerDown fires, and the sidecar has a finding with the memory limit. Both
 // are about one row, and the finding ranks higher, because it names the cause. A finding without a cause of its own gives way to
-// an alert about a stale cache, which explains it.
+// an alert about a stale cache, which explains it. It does so even while that alert is pending, because a finding comes sooner.
 import { copyLabel, INSTANCE, NAMES, relabel, type Relabeling, STALE_INFO } from "../alerting/index.ts";
 import { CLUSTER, PROCESS } from "./panels.ts";
 import { NO_RULES } from "./problem-words.ts";
@@ -27,12 +27,13 @@ or ${RANKS.other + precedence} * ${alerts()}`;
   return `label_join(${relabel(ranks, ["severity", "pending", "alertstate", "pending"])},\n  "status", ":", "severity", "alertname")`;
 }
 
-const CACHE_ALERTS = `ALERTS{${CLUSTER}, alertname=~"Stalewatch(Cache|Watch)(Lagging|Stalled)", alertstate="firing"}`;
+const ABOUT_CACHES = `${CLUSTER}, alertname=~"Stalewatch(Cache|Watch)(Lagging|Stalled)"`;
+const FIRING_CACHE_ALERTS = `ALERTS{${ABOUT_CACHES}, alertstate="firing"}`;
 
 // Grafana fills a label that only some series have with "", which would hide the cause from another query. So the alerts with and
 // without a cause have separate queries.
 const OF_PROGRAMS = `max by (${ROW}, status) (${ranked('program_id!="", controller=""', PRECEDENCE.program)}
-  unless on (${ROW}, alertname, severity) ${relabel(CACHE_ALERTS, ["alertname", "StalewatchControllerNotAnswering", "", ""])})`;
+  unless on (${ROW}, alertname, severity) ${relabel(FIRING_CACHE_ALERTS, ["alertname", "StalewatchControllerNotAnswering", "", ""])})`;
 
 const OF_CONTROLLERS = `max by (${ROW}, status, why) (${relabel(
   ranked('program_id!="", controller!="", controller=~"$controller"', PRECEDENCE.controller),
@@ -65,7 +66,7 @@ const OF_FINDINGS = `max by (${ROW}, status, why) (label_join(label_replace(
     or ${findings("warning")}
   )
   unless on (${FINDING}) (
-    ${SINCE}{${CLUSTER}, check="no-answer", cause=~"|empty-queue|stale-cache"} and on (${ROW}) ${CACHE_ALERTS}
+    ${SINCE}{${CLUSTER}, check="no-answer", cause=~"|empty-queue|stale-cache"} and on (${ROW}) ALERTS{${ABOUT_CACHES}}
   ),
   "why", "$1", "message", "(.*)"),
   "status", ":", "severity", "check"))`;

@@ -266,6 +266,18 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       expect(rows(series)).toMatchObject([{ Status, Cause }]);
     });
 
+    it("names a stale cache instead of its symptom while the cache's alert is pending", () => {
+      const target = { target: "shop", program_id: "prod/shop" };
+      const series = [
+        ...finding("shop", "critical", "Objects are waiting", "stale-cache"),
+        steady("stalewatch_cache_state", { ...CACHE, ...target, state: "lagging" }, 1),
+        alert("StalewatchCacheLagging", { ...target, alertstate: "pending" }),
+      ];
+      expect(rows(series, { rules: { groups: [] }, colored: "Status" })).toMatchObject([
+        { Status: "Cache lagging (yellow)", Cause: "jobs cache: lagging" },
+      ]);
+    });
+
     it("has one row for a program whose exported name the sidecar doesn't know", () => {
       const series = [...plain("shop", {}, exported("orders")), ...finding("shop", "warning", "Objects are waiting")];
       expect(statuses(series)).toEqual(["orders | Not working (orange)"]);
