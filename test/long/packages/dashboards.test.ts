@@ -213,7 +213,8 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
 
     test("a hidden column", async () => {
       expect(await flawsIn(tableOfWidth(200))).toEqual(['Sample: hides the column "Value"']);
-      expect(await flawsIn(tableOfWidth(150))).toEqual([]);
+      // Digits differ in width, and this fits any time.
+      expect(await flawsIn(tableOfWidth(170))).toEqual([]);
     });
 
     test("a legend that repeats a word", async () => {
