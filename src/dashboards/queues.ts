@@ -29,7 +29,7 @@ export const queuePanels: readonly PanelSpec[] = [
     description:
       "Recent peak depth of each queue, excluding standby replicas. Resyncs include the initial list, and are only processed when no changes are queued.",
     unit: "short",
-    width: 12,
+    width: 24,
     noValue: "No controller exports workqueue_depth",
     queries: [{ legend: "{{name}} queue, {{priority}}", expr: highestOf(BY_PRIORITY, "name, priority") }],
   },
@@ -39,7 +39,7 @@ export const queuePanels: readonly PanelSpec[] = [
     description:
       "Mean time that objects wait for a worker. Changes are delayed by this much. If only native histograms are stored, this is the median.",
     unit: "s",
-    width: 12,
+    width: 24,
     noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
     queries: Object.entries(WAITS).map(([name, waits]) => ({
       legend: "{{name}} queue",

@@ -316,6 +316,13 @@ describe.skipIf(promtoolMissing)("the graphs about caches", () => {
     30,
   );
 
+  it("show one line for a cache with both metric names, also when a scrape is lost", () => {
+    const both = [version, { ...version, metric: "informer_store_resource_version" }];
+    const lost = both.map((one) => ({ ...one, samples: "100+60x19 stale" }));
+    expect(shown("Progress of cache versions", both)).toEqual(["runner: jobs cache: 60"]);
+    expect(shown("Progress of cache versions", lost)).toEqual(["runner: jobs cache: 60"]);
+  });
+
   it("show the increase of a version, and with the sidecar its distance from the head", () => {
     expect(shown("Progress of cache versions", [version])).toEqual(["runner: jobs cache: 60"]);
     expect(shown("Progress of cache versions", [version, head])).toEqual(["runner: jobs cache: 60"]);

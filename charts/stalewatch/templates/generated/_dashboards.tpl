@@ -1953,7 +1953,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
               {
-                "expr": "round(60 * bottomk(10, min by ({{ $.clusterLabel }}, namespace, program, resource) ((deriv(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval])\n  and min_over_time(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)), 0.001)",
+                "expr": "round(60 * bottomk(10, min by ({{ $.clusterLabel }}, namespace, program, resource) ((deriv(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval])\n  and min_over_time(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) max_over_time(store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)), 0.001)",
                 "refId": "D",
                 "range": true,
                 "interval": "1m",
@@ -2258,7 +2258,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
               {
-                "expr": "topk(10, clamp_min(max by ({{ $.clusterLabel }}, namespace, program, resource) ((-(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})\n  + on ({{ $.clusterLabel }}, group, resource) group_left () max by ({{ $.clusterLabel }}, group, resource) (stalewatch_head_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), 0))",
+                "expr": "topk(10, clamp_min(max by ({{ $.clusterLabel }}, namespace, program, resource) ((-(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} > 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) max_over_time(store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))\n  + on ({{ $.clusterLabel }}, group, resource) group_left () max by ({{ $.clusterLabel }}, group, resource) (stalewatch_head_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(informer_store_resource_version{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0), 0))",
                 "refId": "B",
                 "range": true,
                 "interval": "1m",
@@ -2633,7 +2633,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":108,"w":12,"h":9},
+            "gridPos": {"x":0,"y":108,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2660,7 +2660,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":108,"w":12,"h":9},
+            "gridPos": {"x":0,"y":117,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2694,7 +2694,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":117,"w":24,"h":9},
+            "gridPos": {"x":0,"y":126,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2721,7 +2721,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":126,"w":24,"h":9},
+            "gridPos": {"x":0,"y":135,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2802,7 +2802,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":136,"w":24,"h":8},
+            "gridPos": {"x":0,"y":145,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2869,7 +2869,7 @@ generated: {
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":135,"w":24,"h":1},
+        "gridPos": {"x":0,"y":144,"w":24,"h":1},
       },
     ],
   },
