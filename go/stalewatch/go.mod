@@ -1,6 +1,6 @@
 module stalewatch.dev/go/stalewatch
 
-go 1.23.0
+go 1.27.0
 
 require (
 	github.com/go-logr/logr v1.4.2

@@ -1,6 +1,6 @@
 module stalewatch.dev/tools/jaeger
 
-go 1.26.0
+go 1.27.0
 
 require github.com/jaegertracing/jaeger v1.76.0
 

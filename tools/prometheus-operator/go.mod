@@ -1,6 +1,6 @@
 module stalewatch.dev/tools/prometheus-operator
 
-go 1.26.8
+go 1.27.0
 
 require github.com/prometheus-operator/prometheus-operator v0.94.2
 
