@@ -92,7 +92,7 @@ async function bundleCommands(): Promise<void> {
     build: {
       ssr: "src/cli/main.ts",
       outDir: join(dist, "cli"),
-      target: "es2024", // Node 22 does not support `await using`
+      target: "node26",
       minify: false, // for readable stack traces
       license: { fileName: "licenses.md" },
       rolldownOptions: {

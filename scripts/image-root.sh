@@ -7,13 +7,15 @@ node=$(PATH="$PWD/node_modules/.bin:$PATH" && command -v node) # the pinned one,
 mkdir -p "$root/usr/local/bin" "$root/etc" "$root/app" "$root/tmp"
 chmod 1777 "$root/tmp"
 cp "$(readlink -f "$node")" "$root/usr/local/bin/node"
-# ldd prints the absolute path of each library, also of the loader, which has no "=>".
-ldd "$node" | grep -o '/[^ ]*' | while read -r library; do
-  mkdir -p "$root$(dirname "$library")"
-  cp -L "$library" "$root$library"
+libc=$(ldd "$node" | grep -o '/[^ ]*/libc\.so\.6')
+loader=$(ldd "$node" | awk '$1 ~ /^\// { print $1 }')
+mkdir -p "$root${libc%/*}" "$root${loader%/*}"
+cp -L "$loader" "$root$loader"
+# The image has no ld.so.cache, so every library goes beside libc, even if this machine has it elsewhere.
+ldd "$node" | awk '$2 == "=>" { print $3 }' | while read -r library; do
+  cp -L "$library" "$root${libc%/*}/"
 done
 # Before 2.34, glibc loads these libraries only when it resolves a name, and without nsswitch.conf it prefers DNS to /etc/hosts.
-libc=$(ldd "$node" | grep -o '/[^ ]*/libc\.so\.6' || true)
 for name in libnss_files.so.2 libnss_dns.so.2 libresolv.so.2; do
   library="${libc%/*}/$name"
   if [ -e "$library" ]; then cp -L "$library" "$root$library"; fi

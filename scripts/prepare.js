@@ -1,5 +1,5 @@
 // npm's `prepare` script: builds dist/ when npm turns this folder into a package, which is the only step that it runs for a Git URL.
-// It is JavaScript, because npm also runs it where Node 24 is not installed.
+// It is JavaScript, because npm also runs it where Node 26 is not installed.
 import { existsSync, realpathSync } from "node:fs";
 
 const { npm_command: command, npm_config_global: isGlobal, npm_config_local_prefix: project } = process.env;

@@ -14,7 +14,7 @@ defaults:
 jobs:
   tools:
     runs-on: ubuntu-24.04
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 120
     outputs:
       cache-key: ${{ steps.plan.outputs.cache-key }}
@@ -59,7 +59,7 @@ jobs:
     runs-on: ubuntu-24.04
     # Some suites need root, namespaces and cgroups.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The node's overlay file systems cannot be on that of the container.
       options: --privileged --volume /tmp
     timeout-minutes: 300

@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/run needs Debian 12, root and cgroups.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The node's overlay file systems cannot be on that of the container.
       options: --privileged --volume /tmp
     timeout-minutes: 90

@@ -86,13 +86,16 @@ operator_crds() {
   done
 }
 
-for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6 golangci-lint:golangci-lint=2.12.2; do
+for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.2
 crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers alertmanagers alertmanagerconfigs probes)
 provide operator-crds "$operator ${crds[*]}" operator_crds "$operator" "${crds[@]}"
 "$tools/../scripts/install-kubernetes.sh" >/dev/null
+# It can't check code for a newer Go than the one that built it, and conda-forge's build is too old.
+linter=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
+provide golangci-lint "$linter $(go env GOVERSION)" from_module golangci-lint "$linter" ""
 build etcd real-components go.etcd.io/etcd/server/v3
 
 [ "$*" = --all ] || exit 0

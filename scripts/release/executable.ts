@@ -1,16 +1,9 @@
 // Builds the single executable for this machine, and its archive: npm run executable [-- DIR]. It contains the Node that runs this script.
 // Each platform builds its own, because only macOS can sign one for macOS, and so that each has run before it is published.
-import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "vite";
 import { archiveName, fail, root, run, thisPlatform, typedPath, workFolder } from "./files.ts";
-
-/** Node looks for these names: https://nodejs.org/docs/latest-v24.x/api/single-executable-applications.html */
-const RESOURCE = "NODE_SEA_BLOB";
-const MARKS: readonly string[] = [
-  "--sentinel-fuse=NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
-  "--macho-segment-name=NODE_SEA",
-];
 
 const [folder = join(root, "release"), ...others] = process.argv.slice(2);
 if (folder.startsWith("-") || others.length > 0) fail("unknown arguments: use npm run executable [-- DIR]", 2);
@@ -19,7 +12,7 @@ const work = workFolder();
 const executable = join(work, "stalewatch");
 
 run(process.execPath, "scripts/build.ts");
-inject(await writeBlob());
+await writeExecutable();
 run(executable, "version");
 
 copyFileSync(join(root, "LICENSE"), join(work, "LICENSE"));
@@ -32,8 +25,7 @@ rmSync(target, { force: true }); // a running program cannot be overwritten
 copyFileSync(executable, target);
 console.log(`Created ${target}\nCreated ${archive}`);
 
-/** Returns the path of the file with the entry point and its assets. */
-async function writeBlob(): Promise<string> {
+async function writeExecutable(): Promise<void> {
   const output = { format: "cjs", entryFileNames: "main.cjs" } as const;
   await build({
     root,
@@ -44,20 +36,11 @@ async function writeBlob(): Promise<string> {
   const assets = globSync(["dist/cli/**/*.cjs", "dist/commit", "docs/runbooks/*.md"], { cwd: root });
   const config = {
     main: join(work, output.entryFileNames),
-    output: join(work, "blob"),
+    output: executable,
     assets: Object.fromEntries(assets.map((path) => [path, path])),
     disableExperimentalSEAWarning: true,
   };
   writeFileSync(join(work, "config.json"), JSON.stringify(config));
-  run(process.execPath, "--experimental-sea-config", join(work, "config.json"));
-  return config.output;
-}
-
-function inject(blob: string): void {
-  const isSigned = process.platform === "darwin";
-  copyFileSync(process.execPath, executable);
-  chmodSync(executable, 0o755);
-  if (isSigned) run("codesign", "--remove-signature", executable);
-  run(join(root, "node_modules/.bin/postject"), executable, RESOURCE, blob, ...MARKS);
-  if (isSigned) run("codesign", "--sign", "-", executable);
+  run(process.execPath, "--build-sea", join(work, "config.json"));
+  if (process.platform === "darwin") run("codesign", "--sign", "-", executable);
 }

@@ -65,8 +65,7 @@ const OPTIONS = {
   ...TIMEOUTS,
   // Send every request to our handler. Any that Node rejected itself would bypass the limits in connections.ts.
   requireHostHeader: false,
-  // Node parses all pipelined requests in one read, even after we've closed the connection. From Node 24.12, this
-  // halves that cost.
+  // Node parses all pipelined requests in one read, even after we've closed the connection. This halves that cost.
   optimizeEmptyRequests: true,
 };
 

@@ -23,7 +23,6 @@ import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
 import type { Binaries } from "./binaries.ts";
 import { installTypes } from "./custom-types.ts";
 import { restoreSnapshot, takeSnapshot } from "./etcd-snapshot.ts";
-import { DisposalStack } from "./disposal-stack.ts";
 import { Scratch } from "./scratch.ts";
 import { apiServerArguments, etcdArguments } from "./server-arguments.ts";
 import { Subprocess } from "./subprocess.ts";
@@ -48,7 +47,7 @@ const WITHOUT_CACHES = "--watch-cache=false";
 /** The servers that all runs of a trial share. */
 export class ControlPlane implements AsyncDisposable {
   readonly #settings: ServerSettings;
-  readonly #parts: DisposalStack = new DisposalStack();
+  readonly #parts: AsyncDisposableStack = new AsyncDisposableStack();
   #servers: Servers | undefined;
 
   /** Throws `RACE_CLUSTER` unless both programs can be run. The API server calls its webhooks through `proxyUrl`. */
@@ -99,7 +98,7 @@ interface Servers extends Pick<TrialCluster, "transport"> {
 async function startServers(
   { binaries, serviceRange, proxyUrl }: ServerSettings,
   types: readonly Json[],
-  parts: DisposalStack,
+  parts: AsyncDisposableStack,
   signal: AbortSignal,
 ): Promise<Servers> {
   const scratch = parts.use(new Scratch());

@@ -6,7 +6,6 @@ import { selfSignedPair } from "../../library/server/index.ts";
 import type { RunAccess, StartedProgram } from "../trial/index.ts";
 import { hidingPodToken } from "./pod-token.ts";
 import { ApiProxy } from "./proxy.ts";
-import { DisposalStack } from "./disposal-stack.ts";
 import { RestartingProgram } from "./restarts.ts";
 import { Scratch } from "./scratch.ts";
 import { Subprocess } from "./subprocess.ts";
@@ -39,7 +38,7 @@ export async function startBehindProxy(
   // Comparing hashes takes no time that depends on the token.
   const expected = hash("sha256", `Bearer ${token}`);
   const isAuthorized = (authorization = ""): boolean => hash("sha256", authorization) === expected;
-  await using parts = new DisposalStack();
+  await using parts = new AsyncDisposableStack();
   const scratch = parts.use(new Scratch());
   const child = new RestartingProgram(access.transport, systemClock);
   const proxy = parts.use(

@@ -139,7 +139,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     });
 
     test.each([
-      ["stalewatch version", 0, new RegExp(`^stalewatch ${version}, Node 24.*, commit [\\da-f]{40}\n$`)],
+      ["stalewatch version", 0, new RegExp(`^stalewatch ${version}, Node 26.*, commit [\\da-f]{40}\n$`)],
       ["stalewatch jobs --all", 0, FAILED_JOB_ROW],
       ["kubectl stalewatch jobs --all", 0, FAILED_JOB_ROW],
       ["stalewatch controllers", 0, /^job +ok /m],

@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import pins from "../../../../bin/pinned-node.json" with { type: "json" };
 
 export interface Result {
   readonly code: number | null;
@@ -21,8 +20,6 @@ export interface Started {
   printed(text: string): Promise<void>;
 }
 
-export const NODE_20 = "20.19.2";
-export const pin: { name: string; version: string } = pins[`${process.platform}-${process.arch}` as keyof typeof pins];
 const root = join(import.meta.dirname, "../../../..");
 
 /** A user's shell in one folder. It finds no program of this checkout except Node. */
@@ -72,7 +69,7 @@ export class Shell {
   }
 }
 
-/** A temporary folder for installations, with its own cache for the pinned Node. */
+/** A temporary folder for installations. */
 export class Machine implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "stalewatch-install-"));
   readonly #env: NodeJS.ProcessEnv = {
@@ -106,8 +103,9 @@ export class Machine implements Disposable {
   /** Returns the folder that contains this version of Node. */
   async installNode(version: string): Promise<string> {
     const shell = this.project();
-    await shell.output("npm", "install", `${pin.name}@${version}`);
-    return join(shell.folder, "node_modules", pin.name, "bin");
+    const name = `node-linux-${process.arch}`;
+    await shell.output("npm", "install", `${name}@${version}`);
+    return join(shell.folder, "node_modules", name, "bin");
   }
 
   /** Returns the URL of a new repository with the files of this checkout, including uncommitted changes. */
