@@ -104,6 +104,13 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     "typescript/no-unsafe-type-assertion": "off",
     "oxc/no-map-spread": "off",
     "typescript/no-generated-empty-object-type": "off",
+    // Both forbid `return void effect()`, and the compiler already rejects a missing result.
+    "typescript/consistent-return": "off",
+    "typescript/no-meaningless-void-operator": "off",
+    // client-node declares its models as classes, but takes plain objects.
+    "typescript/no-unsafe-class-instance-assignment": "off",
+    // Tests cast bad input to `never` on purpose.
+    "typescript/no-unsafe-never": "off",
     "unicorn/prefer-add-event-listener": "off",
     "unicorn/no-array-sort": "off",
     "unicorn/no-array-reverse": "off",

@@ -136,19 +136,17 @@ function linkBetween(from: DashboardSpec, to: DashboardSpec): grafana.DashboardL
 
 function alertsOn(panelIds: number[], settings: MixinSettings): grafana.AnnotationQueryBuilder {
   const alerts = `ALERTS{${OF_ALERTS}, alertstate="firing", alertname=~"Stalewatch(Cache|Watch|ApiServer).+", severity="critical"}`;
-  return (
-    new grafana.AnnotationQueryBuilder()
-      .name("Critical alerts about caches")
-      .datasource(DATASOURCE)
-      .enable(true)
-      .iconColor("red")
-      .filter(new grafana.AnnotationPanelFilterBuilder().ids(panelIds))
-      .expr(adaptQuery(alerts, settings))
-      .titleFormat("{{alertname}}")
-      .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
-      // A text would show the name of each label that an alert lacks.
-      .tagKeys(renameLabels("cluster,namespace,program,target", settings))
-  );
+  return new grafana.AnnotationQueryBuilder()
+    .name("Critical alerts about caches")
+    .datasource(DATASOURCE)
+    .enable(true)
+    .iconColor("red")
+    .filter(new grafana.AnnotationPanelFilterBuilder().ids(panelIds))
+    .expr(adaptQuery(alerts, settings))
+    .titleFormat("{{alertname}}")
+    .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
+    // A text would show the name of each label that an alert lacks.
+    .tagKeys(renameLabels("cluster,namespace,program,target", settings));
 }
 
 /** Grafana doesn't escape the value of a text box, so a link can pass a pattern for a workload's pods. */

@@ -72,27 +72,25 @@ function legendOf(query: PanelQuery, { hasProgramLast }: PanelSpec, settings: Mi
 
 function statPanel({ width = 4, height = 3, redFrom, unit, hasSparkline }: PanelSpec): StatBuilder {
   const size = new common.VizTextDisplayOptionsBuilder();
-  return (
-    new StatBuilder()
-      .span(width)
-      .height(height)
-      .unit(unit)
-      .graphMode(hasSparkline ? common.BigValueGraphMode.Area : common.BigValueGraphMode.None)
-      .textMode(hasSparkline ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
-      .text(hasSparkline ? size.titleSize(14).valueSize(18) : size.valueSize(32))
-      .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
-      // The text for no data has the first color, so that must not be green.
-      .thresholds(
-        thresholds(
-          redFrom === undefined
-            ? []
-            : [
-                [0, "green"],
-                [redFrom, "red"],
-              ],
-        ),
-      )
-  );
+  return new StatBuilder()
+    .span(width)
+    .height(height)
+    .unit(unit)
+    .graphMode(hasSparkline ? common.BigValueGraphMode.Area : common.BigValueGraphMode.None)
+    .textMode(hasSparkline ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
+    .text(hasSparkline ? size.titleSize(14).valueSize(18) : size.valueSize(32))
+    .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
+    // The text for no data has the first color, so that must not be green.
+    .thresholds(
+      thresholds(
+        redFrom === undefined
+          ? []
+          : [
+              [0, "green"],
+              [redFrom, "red"],
+            ],
+      ),
+    );
 }
 
 function graphPanel(spec: PanelSpec): TimeseriesBuilder {

@@ -1,7 +1,7 @@
 import { join, sep } from "node:path";
-import type { BindingElement, Node, ParameterDeclaration } from "typescript/unstable/ast";
-import * as is from "typescript/unstable/ast/is";
-import { API, type Checker, type NodeHandle } from "typescript/unstable/sync";
+import type { BindingElement, Node, ParameterDeclaration } from "typescript/ast";
+import * as is from "typescript/ast/is";
+import { API, type Checker, type NodeHandle } from "typescript/sync";
 
 export interface ErrorCodes {
   /** Codes passed to `new StalewatchError`, or to `super` in a subclass. */
@@ -18,7 +18,7 @@ export interface ErrorCodes {
 export function errorCodesOf(root: string, folder: string, tsconfig: string): ErrorCodes {
   const api = new API({ cwd: root });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [join(root, tsconfig)] }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [join(root, tsconfig)] }).getProjects();
     if (!project) throw new Error(`${tsconfig} defines no project`);
     const { checker, program } = project;
     const files = program.getSourceFileNames().filter((name) => name.startsWith(join(root, folder) + sep));

@@ -5,7 +5,7 @@
 // later, but it gets a 403 for any that already existed.
 //
 // Each run has its own Confinement, which also records what existing-cluster.ts must clean up afterward.
-import { type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../../library/base/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../library/base/index.ts";
 import { readBody } from "../../library/kube/index.ts";
 import {
   type Api,
@@ -129,7 +129,7 @@ export class Confinement implements Transport {
       // Only count finalizers that this request added. An update repeats other controllers' finalizers, and the
       // response may have one that a webhook added.
       const added = finalizers.filter((finalizer) => sent.includes(finalizer) && !earlier.includes(finalizer));
-      for (const finalizer of added) getOrCreate(this.finalizers, uid, () => new Set()).add(finalizer);
+      for (const finalizer of added) this.finalizers.getOrInsertComputed(uid, () => new Set()).add(finalizer);
     }
     return { ...response, body: bodyOf(bytes) };
   }

@@ -47,7 +47,7 @@ const WITHOUT_CACHES = "--watch-cache=false";
 /** The servers that all runs of a trial share. */
 export class ControlPlane implements AsyncDisposable {
   readonly #settings: ServerSettings;
-  readonly #parts: AsyncDisposableStack = new AsyncDisposableStack();
+  #parts: AsyncDisposableStack = new AsyncDisposableStack();
   #servers: Servers | undefined;
 
   /** Throws `RACE_CLUSTER` unless both programs can be run. The API server calls its webhooks through `proxyUrl`. */
@@ -68,7 +68,8 @@ export class ControlPlane implements AsyncDisposable {
   async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
     let servers = (await this.#servers?.reset().catch(() => false)) ? this.#servers : undefined;
     for (let attempt = 1; !servers; attempt++) {
-      await this.#parts[Symbol.asyncDispose]();
+      await this.#parts.disposeAsync();
+      this.#parts = new AsyncDisposableStack();
       try {
         servers = await startServers(this.#settings, types, this.#parts, signal);
       } catch (error) {
@@ -111,7 +112,7 @@ async function startServers(
     port,
     certFile: scratch.write("server.crt", cert),
     keyFile: scratch.write("server.key", key),
-    tokenKeyFile: scratch.write("token.key", privateKey.export({ type: "sec1", format: "pem" }).toString()),
+    tokenKeyFile: scratch.write("token.key", privateKey.export({ type: "sec1", format: "pem" })),
     tokenIssuer: "https://kubernetes.default.svc",
   };
   const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;

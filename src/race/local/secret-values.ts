@@ -5,7 +5,6 @@
 // hidden where it appears as a value, as in `user=postgres`. Values and names are kept for as long as the instance
 // lives, even if their Secret is deleted.
 import { MASK, masked } from "../../formats/mask/index.ts";
-import { getOrCreate } from "../../library/base/index.ts";
 
 /** Shorter values would match almost any text. This is also the length of the prefix by which values are indexed. */
 const MIN_LENGTH = 4;
@@ -51,7 +50,7 @@ export class SecretValues {
     // Go prints the bytes of a Secret as a list of numbers.
     for (const form of [encoded, `[${value.join(" ")}]`, ...[...lines, ...parts].flatMap(escapedForms)]) {
       if (form.length < MIN_LENGTH || SETTING.test(form)) continue;
-      getOrCreate(this.#texts, form.slice(0, MIN_LENGTH), () => new Set()).add(form);
+      this.#texts.getOrInsertComputed(form.slice(0, MIN_LENGTH), () => new Set()).add(form);
     }
   }
 

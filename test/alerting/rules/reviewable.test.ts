@@ -29,7 +29,10 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
 
   it("run one query for a Job alert, whose number has no limit", () => {
     for (const { alert, text } of templates.filter((one) => /Job|OldFindings/.test(one.alert ?? ""))) {
-      const withTexts = text.replace('range query "vector(time())"', "");
+      // These two only run if the first finds nothing. The suite `template-queries` counts what Prometheus runs.
+      const withTexts = text
+        .replace('range query "vector(time())"', "")
+        .replace(/\| query\) \(printf `[^`]*last_over_time/, "");
       expect.soft(withTexts.match(/\bquery\b/g), alert).toHaveLength(1);
     }
   });

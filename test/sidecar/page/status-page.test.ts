@@ -552,15 +552,9 @@ describe("the event stream", () => {
       return JSON.stringify(problem).replaceAll(/\b(job-0|n|name)\b/g, "NAME");
     });
     expect(new Set(withoutName).size).toBe(1);
-  });
-
-  it("keeps the problems that arrive unpacked, as after a rollback to 0.9.0", async () => {
-    addRejectedJob("import", { quota: "for-import" });
-    await using sidecar = await startSidecar(cluster);
-    await cluster.settle({ advance: 20 * MINUTE });
-    const { value: fields = {} } = await eventsOf(sidecar, "?once").next();
+    // After a rollback to 0.9.0, they arrive unpacked.
     const plain = monitorLayout.findings?.unpack(fields) ?? {};
-    expect(monitorLayout.findings?.unpack(plain).findings?.problems).toHaveLength(1);
+    expect(monitorLayout.findings?.unpack(plain).findings?.problems).toEqual(problems);
   });
 
   // Without a socket, because the size of its buffers depends on the machine.

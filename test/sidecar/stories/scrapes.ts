@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../src/library/base/index.ts";
 import { type Labels, parseLabels, type Series } from "../../alerting/evaluate.ts";
 
 /** The metrics that the rules for Jobs read. One threshold is enough to show that the sidecar runs. */
@@ -16,7 +15,7 @@ export class Scrapes {
 
   add(body: string, target: Labels, minute: number): void {
     for (const [, metric = "", labels = "", value] of body.matchAll(SAMPLE)) {
-      const { values } = getOrCreate(this.#series, JSON.stringify([metric, labels, target]), () => {
+      const { values } = this.#series.getOrInsertComputed(JSON.stringify([metric, labels, target]), () => {
         return { metric, labels: { ...parseLabels(labels), ...target }, values: [] as number[] };
       });
       values[minute] = Number(value) - (metric.endsWith("timestamp_seconds") ? this.#startSeconds : 0);

@@ -22,6 +22,8 @@ import {
 const MAX_SKIPPED_DEPTH = 100_000;
 const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
 const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
+/** The parser's own limits would end the file at an object that we can skip. */
+const PARSER_OPTIONS = { streamValues: false, jsonStreaming: true, maxDepth: Infinity, maxPackedLength: Infinity };
 /** Matches a value such as `***`, where a redaction tool has replaced the quotes too, and left invalid JSON. */
 const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
 const BARE_ELLIPSIS = new RegExp(String.raw`^\s*(?:"[^"]*": )?${ELLIPSIS},?\s*$`);
@@ -38,7 +40,7 @@ export class JsonParser implements ObjectParser {
   readonly #onParsed: (parsed: Parsed) => void;
   readonly #objects: ObjectAssembler;
   /** Undefined after invalid JSON. */
-  #tokenize: ReturnType<typeof jsonParser> | undefined = jsonParser({ streamValues: false, jsonStreaming: true });
+  #tokenize: ReturnType<typeof jsonParser> | undefined = jsonParser(PARSER_OPTIONS);
   /** Size of the text since the last token. */
   #tokenLength = 0;
   #tokenEscapes = 0;

@@ -1,23 +1,15 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 
 export interface Result {
   readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
   readonly stdout: string;
   readonly stderr: string;
-}
-
-export interface Started {
-  readonly child: ChildProcessWithoutNullStreams;
-  readonly pid: number;
-  /** Resolves when the command and all others that share its output have exited. */
-  readonly result: Promise<Result>;
-  printed(text: string): Promise<void>;
 }
 
 const root = join(import.meta.dirname, "../../../..");
@@ -41,24 +33,11 @@ export class Shell {
     return this.with({ PATH: `${folder}${delimiter}${this.#env["PATH"]}` });
   }
 
-  /** Starts the command in a process group of its own, as a terminal does. */
-  start(command: string, ...args: readonly string[]): Started {
-    const child = spawn(command, args, { cwd: this.folder, env: this.#env, detached: true });
-    const output = { stdout: "", stderr: "" };
-    child.stdout.on("data", (text) => (output.stdout += String(text)));
-    child.stderr.on("data", (text) => (output.stderr += String(text)));
-    const result = once(child, "close").then(() => ({ code: child.exitCode, signal: child.signalCode, ...output }));
-    const printed = async (text: string): Promise<void> => {
-      while (!output.stdout.includes(text)) {
-        const next = await Promise.race([once(child.stdout, "data"), result]);
-        if (!Array.isArray(next)) throw new Error(`${command} exited before it printed ${text}: ${output.stderr}`);
-      }
-    };
-    return { child, pid: child.pid ?? Number.NaN, result, printed };
-  }
-
-  run(command: string, ...args: readonly string[]): Promise<Result> {
-    return this.start(command, ...args).result;
+  /** Resolves when the command and all others that share its output have exited. */
+  async run(command: string, ...args: readonly string[]): Promise<Result> {
+    const child = spawn(command, args, { cwd: this.folder, env: this.#env });
+    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
+    return { code: child.exitCode, stdout, stderr };
   }
 
   /** Returns the standard output of a command that must succeed. */
