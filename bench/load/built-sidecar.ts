@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { getOrCreate } from "../../src/library/base/index.ts";
 import type { QueuesReport } from "../../src/library/status/index.ts";
 import type { ControllersReport } from "../../src/controllers/index.ts";
 import type { JobsReport } from "../../src/jobs/index.ts";
@@ -118,7 +117,7 @@ const commands: Map<string, string> = new Map();
 
 /** Builds each package once per process. */
 export function builtCommand(checkout: string = root): string {
-  return getOrCreate(commands, checkout, () => buildCommand(folderUntilExit(), checkout));
+  return commands.getOrInsertComputed(checkout, () => buildCommand(folderUntilExit(), checkout));
 }
 
 export function folderUntilExit(): string {

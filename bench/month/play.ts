@@ -2,7 +2,7 @@ import { LiveEvaluation } from "../../src/jobs/index.ts";
 import { ruleFile } from "../../src/alerting/index.ts";
 import { defaults } from "../../src/sidecar/options.ts";
 import { WatchedSource } from "../../src/cluster/sources/index.ts";
-import { getOrCreate, noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/library/base/index.ts";
+import { noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/library/base/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type Condition, minutesIn } from "./notifications.ts";
@@ -63,8 +63,7 @@ export async function play(scenario: Scenario, { days, seed, only }: PlayOptions
       if (coveredBy !== "") continue;
       const [namespace = ""] = workload.split("/");
       const group = [namespace, name, check, cause, severity].join(" ");
-      const { spans, works } = getOrCreate(
-        conditions,
+      const { spans, works } = conditions.getOrInsertComputed(
         `${group} ${workload.split("/", isShared ? 3 : undefined).join("/")}`,
         (): Condition => {
           const rule = rules.find(({ alert }) => alert === name);

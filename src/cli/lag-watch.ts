@@ -3,7 +3,7 @@
 // Suppose that after the default 30 s, a cache is still `unknown`, but its lag bounds are growing. It may be stale, and
 // more time would tell. If a person is at the terminal and hasn't chosen a duration, we carry on for up to two minutes
 // in all. Scripts always get the planned duration.
-import { type Clock, formatDuration, getOrCreate, pause, pluralize } from "../library/base/index.ts";
+import { type Clock, formatDuration, pause, pluralize } from "../library/base/index.ts";
 import type { CacheView } from "../library/status/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
 
@@ -55,6 +55,6 @@ export async function watchLag({ caches, forMs, awaitsBound, terminal, clock, si
 function hasGrown(cache: CacheView, first: Map<string, CacheView>): boolean {
   const { target, name, group, resource, lagLowerBoundSeconds: lower, lagUpperBoundSeconds: upper } = cache;
   if (lower === null) return false;
-  const before = getOrCreate(first, JSON.stringify([target, name, group, resource]), () => cache);
+  const before = first.getOrInsertComputed(JSON.stringify([target, name, group, resource]), () => cache);
   return lower > (before.lagLowerBoundSeconds ?? 0) || (upper ?? 0) > (before.lagUpperBoundSeconds ?? 0);
 }

@@ -1,4 +1,4 @@
-import { type Clock, type Counter, type Env, type Family, type Gauge, getOrCreate } from "../library/base/index.ts";
+import type { Clock, Counter, Env, Family, Gauge } from "../library/base/index.ts";
 import type { InformerEvent } from "../library/cache/index.ts";
 import { type DeepReadonly, type Job, resources } from "../library/kube/index.ts";
 import { jobResult } from "../cluster/findings/index.ts";
@@ -48,7 +48,7 @@ class RunCounter {
   onEvent(event: InformerEvent<Job>): void {
     const { object: job } = event;
     const { namespace = "", uid } = job.metadata;
-    const jobs = getOrCreate(this.#namespaces, namespace, () => this.#addNamespace(namespace));
+    const jobs = this.#namespaces.getOrInsertComputed(namespace, () => this.#addNamespace(namespace));
     const oldUid = event.type === "update" ? event.old.metadata.uid : uid;
     const isNew = event.type === "add" || oldUid !== uid;
     const wasUnfinished = jobs.running.delete(oldUid) || jobs.suspended.delete(oldUid);

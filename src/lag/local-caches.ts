@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, pauseUntilTick } from "../library/base/index.ts";
+import { type Env, pauseUntilTick } from "../library/base/index.ts";
 import type { Informer } from "../library/cache/index.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS } from "../library/controller/index.ts";
 import type { DeepReadonly, KubeObject, ListerWatcher } from "../library/kube/index.ts";
@@ -84,7 +84,7 @@ export class LocalCaches {
     const { heads, lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
     const { state, lastError } = informer.status();
     const now = env.clock.monotonic();
-    const observedSince = getOrCreate(this.#observedSince, informer, () => now);
+    const observedSince = this.#observedSince.getOrInsertComputed(informer, () => now);
     const status = this.#pollers.get(informer)?.status(lagBudgetMs) ?? this.#statusByHead(informer, now);
     if (state === "stopped") return { state, headVersion: status.headVersion, observedAt: status.observedAt };
     if (status.state !== "never_synced") return status;
@@ -135,7 +135,7 @@ export class LocalCaches {
   }
 
   #cacheOf(informer: Informer): LocalCache {
-    return getOrCreate(this.#caches, informer, () => {
+    return this.#caches.getOrInsertComputed(informer, () => {
       const { heads, lagBudgetMs, env } = this.#options;
       const head = heads.get(informer.resource, informer.scope);
       informer.observeWatches(head.feed);

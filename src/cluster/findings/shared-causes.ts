@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../library/base/index.ts";
 import type { Finding } from "./finding.ts";
 
 /** The same error from this many different owners points at what they share, rather than at one workload. */
@@ -30,8 +29,8 @@ export class SharedCauses {
       const { state, object, owner } = finding;
       const suspect = suspectedCause(finding);
       if (suspect === undefined || state === "pending") continue;
-      const byText = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
-      const owners = getOrCreate(byText, normalizeText(finding), () => new Set<string>());
+      const byText = this.#owners.getOrInsertComputed(suspect, () => new Map<string, Set<string>>());
+      const owners = byText.getOrInsertComputed(normalizeText(finding), () => new Set<string>());
       owners.add(`${object.namespace} ${owner.kind} ${owner.name}`);
     }
   }

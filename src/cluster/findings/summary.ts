@@ -1,4 +1,4 @@
-import { compareText, getOrCreate } from "../../library/base/index.ts";
+import { compareText } from "../../library/base/index.ts";
 import {
   type DeepReadonly,
   type Job,
@@ -21,7 +21,7 @@ export class ObjectCounts {
   add(resource: Pick<Resource, "group" | "version" | "resource">, count: number): void {
     const { group, resource: plural } = resource;
     const name = resourceName(resource);
-    const first = getOrCreate(this.#plurals, plural, () => name);
+    const first = this.#plurals.getOrInsertComputed(plural, () => name);
     const key = first === name ? plural : `${plural}.${group}`;
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + count);
   }

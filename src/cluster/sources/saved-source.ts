@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../library/base/index.ts";
 import type { InformerEvent, InformerHandler } from "../../library/cache/index.ts";
 import { type DeepReadonly, type KubeObject, type Pod, type Resource, resources } from "../../library/kube/index.ts";
 import type { OwnerRules, ClusterSnapshot } from "../objects/index.ts";
@@ -53,7 +52,7 @@ export abstract class SavedSource implements ObjectSource {
 
   follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void {
     for (const object of this.snapshot.listDecodable(type)) handler({ type: "add", object, cause: "list" });
-    getOrCreate(this.#handlers, type, () => []).push(skipUndecodable(handler) as InformerHandler<KubeObject>);
+    this.#handlers.getOrInsertComputed(type, () => []).push(skipUndecodable(handler) as InformerHandler<KubeObject>);
   }
 
   /** Notifies the handlers of `follow`. Call it after the snapshot has changed. */

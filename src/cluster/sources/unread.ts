@@ -1,4 +1,4 @@
-import { getOrCreate, oneLine } from "../../library/base/index.ts";
+import { oneLine } from "../../library/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -119,7 +119,7 @@ export class UnreadParts {
 
   add(first: Unread): void {
     const key = `${first.what} ${first.namespace} ${first.required}`;
-    getOrCreate(this.#parts, key, () => ({ first, messages: new Set<string>() })).messages.add(first.message);
+    this.#parts.getOrInsertComputed(key, () => ({ first, messages: new Set<string>() })).messages.add(first.message);
   }
 
   /** False if `hides` is false for every Job. */

@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, type SpanContext } from "../../library/base/index.ts";
+import type { Env, SpanContext } from "../../library/base/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, PRECISION_MS, type ProfiledType } from "../../cluster/profiles/index.ts";
 import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
@@ -58,18 +58,17 @@ export class ResponseTimes {
         const exemplar = typeof change.wanted === "number" ? onGeneration?.(type, object, measured) : undefined;
         const create = (): DelayAccount =>
           new DelayAccount(env.meter.histogram(responseSeconds).labels({ controller }));
-        getOrCreate(this.#responses, controller, create).add(
-          { ...measured, observedMs: at - change.sinceMs },
-          exemplar,
-        );
+        this.#responses
+          .getOrInsertComputed(controller, create)
+          .add({ ...measured, observedMs: at - change.sinceMs }, exemplar);
       },
       onRun: ({ name: interval }, lateMs) => {
         const controller = nameOf();
         const create = (): DelayAccount =>
           new DelayAccount(env.meter.histogram(runLatenessSeconds).labels({ controller, interval }));
-        const accounts = getOrCreate(this.#lateness, controller, () => new Map());
+        const accounts = this.#lateness.getOrInsertComputed(controller, () => new Map());
         const bounds = { lowerBoundMs: Math.max(0, lateMs - PRECISION_MS), upperBoundMs: lateMs + PRECISION_MS };
-        getOrCreate(accounts, interval, create).add(bounds, undefined);
+        accounts.getOrInsertComputed(interval, create).add(bounds, undefined);
       },
     };
   }

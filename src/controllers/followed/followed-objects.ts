@@ -1,4 +1,4 @@
-import { getOrCreate, pluralize } from "../../library/base/index.ts";
+import { pluralize } from "../../library/base/index.ts";
 import type { ThresholdRules } from "../../cluster/findings/index.ts";
 import {
   type Digest,
@@ -180,7 +180,8 @@ export class FollowedObjects implements DigestObserver {
 
   #noteReport(type: ProfiledType, object: Digest): void {
     const { error, metadata } = object;
-    if (error) getOrCreate(this.#reports, type.group, () => new Map()).set(metadata.uid, { type, object, error });
+    if (error)
+      this.#reports.getOrInsertComputed(type.group, () => new Map()).set(metadata.uid, { type, object, error });
     else this.#reports.get(type.group)?.delete(metadata.uid);
   }
 
@@ -189,9 +190,9 @@ export class FollowedObjects implements DigestObserver {
   }
 
   #objectsOf(type: ProfiledType, name: string): ControllerObjects {
-    const byName = getOrCreate(this.#byType, type, () => new Map());
+    const byName = this.#byType.getOrInsertComputed(type, () => new Map());
     const controller = byName.has(name) || byName.size < MAX_NAMES ? name : OTHER_NAMES;
-    return getOrCreate(byName, controller, () => {
+    return byName.getOrInsertComputed(controller, () => {
       const counts = (): boolean => !type.isAssumed || objects.waits.stats.acknowledges;
       const waits = new Waits(
         type,

@@ -1,4 +1,4 @@
-import { compareText, getOrCreate } from "../../library/base/index.ts";
+import { compareText } from "../../library/base/index.ts";
 import type { Digest, ManagerWrite } from "../../cluster/profiles/index.ts";
 import { programOfManager } from "../process/names.ts";
 
@@ -86,7 +86,7 @@ export class WriteLoops {
 
 function addWrite(seconds: Map<string, Set<number>>, write: ManagerWrite | undefined): void {
   if (write?.at === undefined) return;
-  for (const manager of write.managers.split("\n")) getOrCreate(seconds, manager, () => new Set()).add(write.at);
+  for (const manager of write.managers.split("\n")) seconds.getOrInsertComputed(manager, () => new Set()).add(write.at);
 }
 
 /** Returns the latest time in the object's managedFields, if it has any. */

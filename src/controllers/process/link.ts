@@ -5,7 +5,6 @@
 // webhook. The RBAC rule leaves those two candidates, and a later rule notices that only one of them holds a Lease. In
 // general, the rules apply from strongest to weakest, and each narrows down the remaining candidates until they all
 // have the same name. A rule that matches none of them is skipped.
-import { getOrCreate } from "../../library/base/index.ts";
 import { type DeepReadonly, isOfKubernetes, type Lease } from "../../library/kube/index.ts";
 import { domainOf, type ServedApiType } from "../../cluster/profiles/index.ts";
 import {
@@ -294,7 +293,7 @@ export function sharedDomainsOf(types: readonly ServedApiType[], workloads: Work
   const byDomain = Map.groupBy(types, ({ group }) => domainOf(group));
   const known = new Map<string, boolean>();
   return (domain) =>
-    getOrCreate(known, domain, () => {
+    known.getOrInsertComputed(domain, () => {
       const named = (byDomain.get(domain) ?? []).flatMap(({ kind, resource }) =>
         workloads.fitting(spellsKind(kind, resource)),
       );

@@ -6,7 +6,6 @@
 //
 // This file also ends a workload's record (see evaluation/workloads.ts): once it has no finding, no alert and no
 // running replacement, and it's too late for a replacement to appear.
-import { getOrCreate } from "../../library/base/index.ts";
 import { alertedCheckOf, alertStateOf, isAboutRun, jobFailed } from "../../checks/index.ts";
 import {
   alertedCause,
@@ -60,7 +59,7 @@ export class AlertDecider {
     const { workloads } = this.#options;
     for (const [key, ms] of this.#lastCaused) if (now - ms >= AFTER_CAUSE_MS) this.#lastCaused.delete(key);
     const byWorkload = Map.groupBy(findings, workloadKeyOf);
-    for (const { key } of workloads.all()) getOrCreate(byWorkload, key, () => []);
+    for (const { key } of workloads.all()) byWorkload.getOrInsertComputed(key, () => []);
     const alerts = [...byWorkload].flatMap(([key, own]) => {
       const raising = own.filter((finding) => this.#raises(finding, own, now));
       const single = raising.filter((finding) => !sharesAlert(finding)).map((finding) => this.#alertOf(finding));

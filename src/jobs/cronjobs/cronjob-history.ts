@@ -4,7 +4,6 @@ import {
   type Env,
   type Family,
   type Gauge,
-  getOrCreate,
   type LabelValues,
 } from "../../library/base/index.ts";
 import type { InformerEvent } from "../../library/cache/index.ts";
@@ -174,7 +173,7 @@ export class CronJobHistory {
   }
 
   #entryOf(uid: string): TrackedCronJob {
-    return getOrCreate(this.#entries, uid, () => ({
+    return this.#entries.getOrInsertComputed(uid, () => ({
       cronJob: undefined,
       key: "",
       states: {},

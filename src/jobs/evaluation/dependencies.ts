@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../library/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -126,7 +125,8 @@ export class Dependencies {
 
   /** Returns the recorded dependencies that a change of this object affects. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
-    if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
+    if (this.#types.size === 0 || !this.#types.has(typeKeys.getOrInsertComputed(resource, () => typeKey(resource))))
+      return [];
     return listChangeKeys(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../library/base/index.ts";
 import type { Resource } from "../../library/kube/index.ts";
 
 /**
@@ -50,7 +49,7 @@ export class LookupQueue {
   }
 
   add(lookup: Lookup): void {
-    getOrCreate(this.#families, familyOf(lookup), () => new Set()).add(lookup);
+    this.#families.getOrInsertComputed(familyOf(lookup), () => new Set()).add(lookup);
   }
 
   /** Queues a batch again whose list exceeded `maxPages`. Its lookups then get narrower lists. */

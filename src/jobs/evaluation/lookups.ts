@@ -3,7 +3,6 @@ import {
   type Counter,
   type Env,
   type Family,
-  getOrCreate,
   messageOf,
   omitUndefined,
   pause,
@@ -189,7 +188,7 @@ export class LookupReader {
     if (since !== undefined) return now - since < WAIT_MS ? { waitUntil: since + WAIT_MS } : {};
     this.#pending.set(dependency, { lookup, since: now });
     const type = typeKey(lookup.resource);
-    getOrCreate(this.#queues, type, () => new LookupQueue(this.#mayListCluster)).add(lookup);
+    this.#queues.getOrInsertComputed(type, () => new LookupQueue(this.#mayListCluster)).add(lookup);
     this.#start(type);
     return { waitUntil: now + WAIT_MS };
   }

@@ -1,11 +1,4 @@
-import {
-  compareText,
-  type Env,
-  type Family,
-  type Gauge,
-  getOrCreate,
-  type LabelValues,
-} from "../../library/base/index.ts";
+import { compareText, type Env, type Family, type Gauge, type LabelValues } from "../../library/base/index.ts";
 import { keyOf, type Resource, resourceName } from "../../library/kube/index.ts";
 import { checks } from "../../checks/index.ts";
 import {
@@ -87,7 +80,7 @@ export class Findings {
   /** Returns the findings of one resource type. */
   of(type: FindingType): TypeFindings {
     const create = (): TypeFindings => new TypeFindings((before, after) => this.#publish(type, before, after));
-    return getOrCreate(this.#byType, resourceName(type), create);
+    return this.#byType.getOrInsertComputed(resourceName(type), create);
   }
 
   /**

@@ -1,5 +1,5 @@
 // The format of the saved state, which is the same in the state directory and in the ConfigMap.
-import { getOrCreate, isRecord } from "../../library/base/index.ts";
+import { isRecord } from "../../library/base/index.ts";
 import type { ObservedState } from "../../cluster/findings/index.ts";
 import type { SavedRuns } from "../../cluster/objects/index.ts";
 import type { ObservedStates } from "../evaluation/observed-states.ts";
@@ -53,7 +53,7 @@ export function parseState(text: string, now: number): SavedState {
   for (const line of saved["states"]) {
     if (!isLine(line)) throw new Error("it contains an invalid state");
     const [uid, name, token, sinceMs] = line;
-    if (sinceMs <= now) getOrCreate(byUid, uid, () => new Map()).set(name, { token, sinceMs });
+    if (sinceMs <= now) byUid.getOrInsertComputed(uid, () => new Map()).set(name, { token, sinceMs });
   }
   const { installedMs, failedJobs = [], workloads = [], runs = [] } = saved;
   return {

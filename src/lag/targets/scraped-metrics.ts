@@ -4,7 +4,7 @@
 // For example, kube-controller-manager's `informer_store_resource_version` series for Jobs becomes an ExportedCache,
 // whose version is later compared with the head. We don't control what a target exports, so the `MAX_` constants cap
 // what one scrape can make us keep, and a note says when a list was cut short.
-import { type Clock, getOrCreate, pluralize, type Sample, withTimeout } from "../../library/base/index.ts";
+import { type Clock, pluralize, type Sample, withTimeout } from "../../library/base/index.ts";
 import { cacheLateWrite, cacheMissingWrite, type WriteEvidence } from "../../library/controller/index.ts";
 import type { Scope } from "../../library/kube/index.ts";
 import type { CacheScope } from "../index.ts";
@@ -326,7 +326,7 @@ function parseReconciles(samples: readonly Sample[]): readonly TargetReconciles[
     const controller = shortLabel(labels, "controller");
     const result = shortLabel(labels, "result");
     if (RECONCILES[name] !== "total" || !controller || !result || !isCount(value)) continue;
-    getOrCreate(results, controller, () => new Map()).set(result, value);
+    results.getOrInsertComputed(controller, () => new Map()).set(result, value);
   }
   return [...sumsBy("controller", samples, RECONCILES)].map(([controller, sum]) => ({
     controller,
@@ -346,7 +346,7 @@ function sumsBy(
     const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
     const key = shortLabel(labels, label);
     if (field === undefined || !key || !isCount(value)) continue;
-    const known = getOrCreate(sums, key, () => new Map());
+    const known = sums.getOrInsertComputed(key, () => new Map());
     known.set(field, (known.get(field) ?? 0) + value);
   }
   return new Map([...sums].map(([key, values]) => [key, (field) => values.get(field) ?? 0]));

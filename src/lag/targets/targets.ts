@@ -1,4 +1,4 @@
-import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../../library/base/index.ts";
+import { messageOf, type Meter, pause, StalewatchError } from "../../library/base/index.ts";
 import { isUnmeasurable } from "../../library/status/index.ts";
 import type { RemoteCacheStatus } from "../index.ts";
 import { isMeasured, type TargetReplica } from "./coverage.ts";
@@ -103,7 +103,7 @@ class ScrapeLoop {
   }
 
   #watchOf(target: Omit<Target, "source">): TargetMonitor {
-    return getOrCreate(this.#watches, target.name, () => new TargetMonitor({ ...this.#options, target }));
+    return this.#watches.getOrInsertComputed(target.name, () => new TargetMonitor({ ...this.#options, target }));
   }
 
   #keepOnly(targets: readonly Target[]): void {

@@ -9,13 +9,6 @@ export function recordOf<K extends string, V>(keys: readonly K[], valueOf: (key:
   return Object.fromEntries(keys.map((key) => [key, valueOf(key)])) as Record<K, V>;
 }
 
-/** Returns the value of a key in a map. Creates and stores it if it is missing. */
-export function getOrCreate<K, V>(map: Pick<BoundedMap<K, V>, "get" | "set">, key: K, create: () => NoInfer<V>): V {
-  let value = map.get(key);
-  if (value === undefined) map.set(key, (value = create()));
-  return value;
-}
-
 /** A map with a maximum size that removes the least recently used entry. */
 export class BoundedMap<K, V> {
   readonly #capacity: number;
@@ -41,6 +34,12 @@ export class BoundedMap<K, V> {
       this.#entries.delete(oldest);
       return;
     }
+  }
+
+  getOrInsertComputed(key: K, create: () => V): V {
+    let value = this.get(key);
+    if (value === undefined) this.set(key, (value = create()));
+    return value;
   }
 
   delete(key: K): void {

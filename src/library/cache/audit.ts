@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, messageOf, omitUndefined, type Timer } from "../base/index.ts";
+import { type Clock, messageOf, omitUndefined, type Timer } from "../base/index.ts";
 import { compareVersions, isComparableVersion, isTooManyRequests, resourceName } from "../kube/index.ts";
 import { AuditReads, OBJECTS_PER_INTERVAL, type Reading } from "./audit-reads.ts";
 import { advanceAudit, type AuditEvent, type AuditState, type AuditWait } from "./audit-states.ts";
@@ -169,7 +169,7 @@ export class Audit {
   }
 
   get #auditsOfProcess(): Set<Audit> {
-    return getOrCreate(audits, this.#cache.env.clock, () => new Set());
+    return audits.getOrInsertComputed(this.#cache.env.clock, () => new Set());
   }
 
   get #intervalMs(): number {

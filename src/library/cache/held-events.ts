@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, TimeSlices, type Timer, untilTick } from "../base/index.ts";
+import { type Clock, TimeSlices, type Timer, untilTick } from "../base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -163,7 +163,7 @@ export class HeldEvents<T extends KubeObject> {
     const owner = controllerOf(object)?.uid;
     const entry = { object, owner, isNew, firstAt, changedAt: undefined, scanned, decode, bytes: undefined };
     this.#entries.set(key, entry);
-    if (owner !== undefined) getOrCreate(this.#keysByOwner, owner, () => new Set()).add(key);
+    if (owner !== undefined) this.#keysByOwner.getOrInsertComputed(owner, () => new Set()).add(key);
     if (!this.#timer) this.#setTimer(untilTick(this.#options.clock, TICK_MS));
     return entry;
   }

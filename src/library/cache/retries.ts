@@ -1,4 +1,4 @@
-import { Backoff, type BackoffOptions, type Env, getOrCreate, pause, type Timer } from "../base/index.ts";
+import { Backoff, type BackoffOptions, type Env, pause, type Timer } from "../base/index.ts";
 import { ApiError, isForbidden, isNotFound, isTooManyRequests, type ListerWatcher } from "../kube/index.ts";
 
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
@@ -46,7 +46,7 @@ export class Retries {
     this.#refusedDelayMs = refusedDelayMs;
     this.#env = env;
     this.#backoff = new Backoff({ ...BACKOFF, ...backoff }, env);
-    this.#turns = getOrCreate(turns, client, () => new Turns(env));
+    this.#turns = turns.getOrInsertComputed(client, () => new Turns(env));
   }
 
   /** Returns the delay after a failure in milliseconds. Infinity means until its turn. */

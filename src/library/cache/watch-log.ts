@@ -1,4 +1,4 @@
-import { Burst, type Env, formatDuration, getOrCreate, type LogFields, messageOf, type Timer } from "../base/index.ts";
+import { Burst, type Env, formatDuration, type LogFields, messageOf, type Timer } from "../base/index.ts";
 import { type ListerWatcher, type Resource, resourceName } from "../kube/index.ts";
 import { type FailureReason, reasonOf } from "./metrics.ts";
 
@@ -92,7 +92,7 @@ export class WatchLog {
 
   /** Returns the log that all users of a client share, because they have the same API server. */
   static of(client: ListerWatcher, env: Pick<Env, "clock" | "log">): WatchLog {
-    return getOrCreate(logs, client, () => new WatchLog(env));
+    return logs.getOrInsertComputed(client, () => new WatchLog(env));
   }
 
   /** Call it for each failed attempt. */

@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, type Transport } from "../base/index.ts";
+import type { Env, Transport } from "../base/index.ts";
 import {
   type AuthenticatingKubeConfig,
   KubeClient,
@@ -27,9 +27,12 @@ const transports: WeakMap<AuthenticatingKubeConfig, Map<string | undefined, Shar
 /** Connects with the application's own authentication. The running informers of a `KubeConfig` share one transport. */
 export function connectAsApplication(kubeConfig: AuthenticatingKubeConfig): Connect {
   return async (env) => {
-    const byServer = getOrCreate(transports, kubeConfig, () => new Map<string | undefined, SharedTransport>());
+    const byServer = transports.getOrInsertComputed(kubeConfig, () => new Map<string | undefined, SharedTransport>());
     const server = kubeConfig.getCurrentCluster()?.server;
-    const shared = getOrCreate(byServer, server, () => ({ opened: transportOf(kubeConfig, env.clock), users: 0 }));
+    const shared = byServer.getOrInsertComputed(server, () => ({
+      opened: transportOf(kubeConfig, env.clock),
+      users: 0,
+    }));
     shared.users += 1;
     const transport = await shared.opened.catch((thrown: unknown) => {
       byServer.delete(server);

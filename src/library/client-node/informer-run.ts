@@ -2,7 +2,7 @@
 //
 // A cache can only run once. So when an application stops its informer and starts it again, a new cache takes over the
 // objects and the version of the old one, and the handlers only hear about what has changed since.
-import { errorFields, getOrCreate, type Meter, noopTracer, StalewatchError } from "../base/index.ts";
+import { errorFields, type Meter, noopTracer, StalewatchError } from "../base/index.ts";
 import { Informer, type InformerEvent, uniqueCacheName } from "../cache/index.ts";
 import { auditEveryMsOf, OwnCacheState } from "../controller/index.ts";
 import {
@@ -103,7 +103,7 @@ export class InformerRun {
     const connection = await connect(env);
     const name = publishProgram(env.meter, program, undefined) ?? "informer";
     const telemetry = shareTelemetry(name, { ...env, tracer: noopTracer });
-    const caches = getOrCreate(running, env.meter, () => new Set());
+    const caches = running.getOrInsertComputed(env.meter, () => new Set());
     const cache = this.#createCache(
       connection.client,
       uniqueCacheName(name, this.#options.resource, this.#options.scope, caches),

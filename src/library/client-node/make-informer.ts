@@ -1,6 +1,6 @@
 // The two ways to create an informer. They differ in what describes the objects: a path and a list function as in
 // client-node, or a resource type and a scope. healing-informer.ts has the rest.
-import { getOrCreate, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import { requireKnownOptions, StalewatchError } from "../base/index.ts";
 import { auditEveryMsOf } from "../controller/index.ts";
 import {
   apiVersionOf,
@@ -69,7 +69,7 @@ export function targetOfPath(
   fieldSelector?: string,
 ): Omit<InformerTarget, "connect"> {
   const { scope, ...type } = parseWatchPath(path, labelSelector, fieldSelector);
-  const fields = getOrCreate(sharedFields, `${type.group}/${type.resource}`, () => new SharedFields());
+  const fields = sharedFields.getOrInsertComputed(`${type.group}/${type.resource}`, () => new SharedFields());
   const resource = {
     ...type,
     kind: "",

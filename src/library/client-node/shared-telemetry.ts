@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, type Tracer, version } from "../base/index.ts";
+import { type Env, type Tracer, version } from "../base/index.ts";
 import {
   type ApplicationMeter,
   type OpenTelemetry,
@@ -37,7 +37,7 @@ export async function shareTelemetry(
 }
 
 async function share(key: "traces" | ApplicationMeter, options: OpenTelemetryOptions): Promise<SharedTelemetry> {
-  const shared = getOrCreate(running, key, () => ({ started: startOpenTelemetry(options), users: 0 }));
+  const shared = running.getOrInsertComputed(key, () => ({ started: startOpenTelemetry(options), users: 0 }));
   shared.users += 1;
   const otel = await shared.started;
   const release = async (): Promise<void> => {

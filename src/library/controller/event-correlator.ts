@@ -1,4 +1,4 @@
-import { BoundedMap, type Env, getOrCreate, TokenBucket } from "../base/index.ts";
+import { BoundedMap, type Env, TokenBucket } from "../base/index.ts";
 import {
   apiVersionOf,
   type DeepReadonly,
@@ -72,7 +72,7 @@ export class EventCorrelator {
     event.lastAt = this.#env.clock.now();
     event.count += 1;
     this.#events.set(key, event);
-    const bucket = getOrCreate(this.#buckets, object, () => new TokenBucket(REFILL_MS, BURST));
+    const bucket = this.#buckets.getOrInsertComputed(object, () => new TokenBucket(REFILL_MS, BURST));
     return bucket.tryTake(this.#env.clock.monotonic()) ? event : undefined;
   }
 

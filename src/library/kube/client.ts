@@ -1,7 +1,6 @@
 import {
   type Env,
   type ExchangeRequest,
-  getOrCreate,
   isRecord,
   recordsIn,
   noopLog,
@@ -313,7 +312,10 @@ export class KubeClient implements LiveReader, Writer {
   }
 
   #decoderFor<T extends KubeObject>(resource: Resource<T>): ObjectDecoder<T> {
-    const decoder = getOrCreate(this.#decoders, resource, () => new ObjectDecoder(resource, this.#codec, this.#env));
+    const decoder = this.#decoders.getOrInsertComputed(
+      resource,
+      () => new ObjectDecoder(resource, this.#codec, this.#env),
+    );
     return decoder as unknown as ObjectDecoder<T>;
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, formatTime, getOrCreate, type Transport } from "../base/index.ts";
+import { type Clock, formatTime, type Transport } from "../base/index.ts";
 import type { Cluster } from "./api.ts";
 import { ApiError, isVersionTooLarge, lacksCredentials, type Subject, whyFailed } from "./errors.ts";
 
@@ -46,7 +46,7 @@ export class Availability {
   #hasResponded = false;
 
   static of(transport: Transport): Availability {
-    return getOrCreate(availabilities, transport, () => new Availability());
+    return availabilities.getOrInsertComputed(transport, () => new Availability());
   }
 
   /** Whether any request that counts has had a response. */
@@ -74,7 +74,8 @@ export class Availability {
       if (this.#failures.delete(key) && !this.#isDown()) this.#end(sinceMs);
       return;
     }
-    getOrCreate(this.#failures, key, () => ({ group, sinceMs, isRequest: false })).isRequest ||= what === "request";
+    this.#failures.getOrInsertComputed(key, () => ({ group, sinceMs, isRequest: false })).isRequest ||=
+      what === "request";
     if (!this.#isDown()) return;
     const starts = Array.from(this.#failures.values(), (failure) => failure.sinceMs);
     if (this.#last && this.#last.untilMs === undefined) starts.push(this.#last.sinceMs);

@@ -5,7 +5,7 @@
 //
 // A key's entry ends once everything has been observed, or with `forget`. The timeout only unblocks the key: its old
 // expectations stay until the next create or delete is expected.
-import { type Clock, getOrCreate, systemClock } from "../base/index.ts";
+import { type Clock, systemClock } from "../base/index.ts";
 
 /** As in Kubernetes' own controllers: https://pkg.go.dev/k8s.io/kubernetes/pkg/controller#pkg-constants */
 const TIMEOUT_MS = 5 * 60_000;
@@ -140,7 +140,7 @@ export class Expectations {
   }
 
   #entry(key: string): Expected {
-    return getOrCreate(this.#keys, key, () => new Expected());
+    return this.#keys.getOrInsertComputed(key, () => new Expected());
   }
 
   #observe(key: string, uid: string, which: "deletions" | "finalizerRemovals"): void {

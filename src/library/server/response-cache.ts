@@ -3,7 +3,7 @@ import { pipeline } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { brotliCompress, type BrotliOptions, constants, gzip } from "node:zlib";
-import { getOrCreate, sleep } from "../base/index.ts";
+import { sleep } from "../base/index.ts";
 import type { AppEnv, Page } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 import { sendError } from "./express.ts";
@@ -134,7 +134,7 @@ function chooseEncoding(request: Request): EncodedPage["encoding"] {
 async function encode({ contentType, body }: Page, accepted: EncodedPage["encoding"]): Promise<EncodedPage> {
   if (!accepted || body.length < MIN_COMPRESSED) return { contentType, body, encoding: undefined };
   if (ASSET_TYPES.test(contentType) && accepted === "br") {
-    const compressed = getOrCreate(compressedAssets, body.toString(), () => compressBrotli(body, {}));
+    const compressed = compressedAssets.getOrInsertComputed(body.toString(), () => compressBrotli(body, {}));
     return { contentType, body: await compressed, encoding: "br" };
   }
   const isPage = PAGE_TYPES.test(contentType);

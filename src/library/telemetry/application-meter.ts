@@ -11,7 +11,6 @@ import {
   type Env,
   type Family,
   type Gauge,
-  getOrCreate,
   type Histogram,
   type MetricDefinition,
   version,
@@ -71,7 +70,7 @@ export class ApplicationMeter extends RegistryMeter {
    */
   static of(given: ApplicationRegistry | undefined, env: Pick<Env, "clock" | "log">): ApplicationMeter {
     const registry = given ?? NO_REGISTRY;
-    return getOrCreate(meters, registry, () => {
+    return meters.getOrInsertComputed(registry, () => {
       if (!isSynchronous(registry)) return new ApplicationMeter(registry, env);
       env.log.error("Skipping registry that reads its metrics synchronously", {
         code: "UNSUPPORTED_VERSION",

@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, messageOf } from "../base/index.ts";
+import { type Env, messageOf } from "../base/index.ts";
 import { collectorDuration, collectorSuccess } from "./catalog.ts";
 
 /** A collector that keeps failing is logged again after this time. */
@@ -40,7 +40,7 @@ export class Collectors {
    */
   add(name: string, update: () => void): () => void {
     const families = [collectorSuccess, collectorDuration].map((metric) => this.#env.meter.gauge(metric));
-    const { updates } = getOrCreate(this.#byName, name, () => ({
+    const { updates } = this.#byName.getOrInsertComputed(name, () => ({
       updates: new Set<() => void>(),
       loggedAt: undefined,
       status: { name, failedScrapes: 0, problem: null },

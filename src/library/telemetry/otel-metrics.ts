@@ -10,7 +10,7 @@ import {
   type MetricData,
   type MetricProducer,
 } from "@opentelemetry/sdk-metrics";
-import { type Clock, getOrCreate, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
+import { type Clock, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
 import type { Deltas } from "./otel-deltas.ts";
 import { hrTime } from "./otel-tracer.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
@@ -96,10 +96,10 @@ function metricsOf({ samples, types, helps }: Page, times: Times): MetricData[] 
   for (const { name, labels, value } of samples) {
     const family = types.has(name) ? name : name.replace(/_(bucket|sum|count)$/, "");
     if (types.get(family) === "histogram") {
-      const series = getOrCreate(histograms, family, () => new Map());
+      const series = histograms.getOrInsertComputed(family, () => new Map());
       addToHistogram(series, name.slice(family.length + 1), labels, value, times);
     } else {
-      getOrCreate(numbers, name, () => []).push({ ...times, attributes: Object.fromEntries(labels), value });
+      numbers.getOrInsertComputed(name, () => []).push({ ...times, attributes: Object.fromEntries(labels), value });
     }
   }
   return [
@@ -145,7 +145,7 @@ function addToHistogram(
   times: Times,
 ): void {
   const { le, ...attributes } = Object.fromEntries(labels);
-  const { value: histogram } = getOrCreate(series, JSON.stringify(attributes), () => {
+  const { value: histogram } = series.getOrInsertComputed(JSON.stringify(attributes), () => {
     return { ...times, attributes, value: { buckets: { boundaries: [], counts: [] }, sum: 0, count: 0 } };
   });
   const { boundaries, counts } = histogram.buckets;

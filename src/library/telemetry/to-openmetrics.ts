@@ -1,4 +1,3 @@
-import { getOrCreate } from "../base/index.ts";
 import { counterName } from "./format.ts";
 
 interface TextFamily {
@@ -46,7 +45,8 @@ function typeOf(name: string, { type }: TextFamily): string {
 
 function familiesIn(text: string): Map<string, TextFamily> | { readonly problem: string } {
   const families = new Map<string, TextFamily>();
-  const named = (name: string): TextFamily => getOrCreate(families, name, () => ({ type: "", help: "", samples: [] }));
+  const named = (name: string): TextFamily =>
+    families.getOrInsertComputed(name, () => ({ type: "", help: "", samples: [] }));
   for (const line of text.split("\n")) {
     const [, keyword, family, value = ""] = METADATA.exec(line) ?? [];
     if (family) named(family)[keyword === "HELP" ? "help" : "type"] = value;

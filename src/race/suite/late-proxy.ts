@@ -12,7 +12,7 @@ import { resolve } from "node:path";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
-import { type Clock, getOrCreate, messageOf, StalewatchError } from "../../library/base/index.ts";
+import { type Clock, messageOf, StalewatchError } from "../../library/base/index.ts";
 import { ClientAuthority } from "../../library/server/index.ts";
 import { addSecretValues, type SecretValues } from "../local/index.ts";
 import {
@@ -176,7 +176,7 @@ export class LateProxy implements AsyncDisposable {
   #agentFor({ socket }: IncomingMessage): Agent {
     const client = socket as TLSSocket;
     const { CN: user = "", O: groups = [] } = client.authorized ? client.getPeerCertificate().subject : {};
-    return getOrCreate(this.#agents, JSON.stringify([client.authorized, user, groups]), () => {
+    return this.#agents.getOrInsertComputed(JSON.stringify([client.authorized, user, groups]), () => {
       const identity = client.authorized && this.#authority.issue(String(user), [groups].flat());
       // The server's certificate is pinned, whatever names it has.
       const trust = {

@@ -1,5 +1,5 @@
 // Sorts the output of a run by test binary. It comes from the wrapper, or else from the command, as text or as that of `go test -json`.
-import { getOrCreate, isRecord, parseJson, withoutEscapes } from "../../library/base/index.ts";
+import { isRecord, parseJson, withoutEscapes } from "../../library/base/index.ts";
 import { GoOutput } from "./go-output.ts";
 import type { SpecCount, TestResult } from "./test-results.ts";
 import { WRAPPER_NOTICE } from "./test-wrapper.ts";
@@ -40,7 +40,7 @@ export class SuiteOutput {
     if (typeof output !== "string") return;
     const key = String(name);
     const text = plainLine(output);
-    const binary = getOrCreate(this.#open, key, () => this.#addBinary(key));
+    const binary = this.#open.getOrInsertComputed(key, () => this.#addBinary(key));
     const ended = PACKAGE_END.exec(text)?.[1];
     this.hasBuildFailure ||= BUILD_FAILURE.test(text);
     if (text === WRAPPER_NOTICE) this.#wrapped.add(key);

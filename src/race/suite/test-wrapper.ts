@@ -3,7 +3,6 @@
 import { chmodSync, closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
-import { getOrCreate } from "../../library/base/index.ts";
 import type { Scratch } from "../local/index.ts";
 
 /** Begins the output of a wrapped binary in that of the command, so that it is not read twice. */
@@ -51,7 +50,7 @@ export class TestWrapper implements Disposable {
   /** Passes on the lines that were printed since the last call. */
   read(now: () => number): void {
     for (const name of readdirSync(this.#folder).filter((one) => COPY_NAME.test(one))) {
-      const copy = getOrCreate(this.#copies, name, () => ({
+      const copy = this.#copies.getOrInsertComputed(name, () => ({
         file: openSync(join(this.#folder, name), "r"),
         decoder: new StringDecoder(),
         rest: "",

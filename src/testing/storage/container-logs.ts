@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate } from "../../library/base/index.ts";
+import type { Clock } from "../../library/base/index.ts";
 import type { Store } from "./store.ts";
 
 export interface LogLine {
@@ -22,8 +22,8 @@ export class ContainerLogs {
 
   /** A line break at the end of `text` is optional. */
   append(podUid: string, container: string, text: string): void {
-    const containers = getOrCreate(this.#pods, podUid, () => new Map<string, LogLine[]>());
-    const lines = getOrCreate(containers, container, () => []);
+    const containers = this.#pods.getOrInsertComputed(podUid, () => new Map<string, LogLine[]>());
+    const lines = containers.getOrInsertComputed(container, () => []);
     const at = this.#clock.now();
     for (const line of text.replace(/\n$/, "").split("\n")) lines.push({ at, text: line });
   }

@@ -3,7 +3,7 @@
 // When a test deletes a CronJob, its Jobs disappear on the next timer tick, and their pods after that, so that clients
 // see the same intermediate states as in a real cluster. We find them through an index of dependents by owner, which
 // follows every change and is rebuilt after a rollback.
-import { type Clock, getOrCreate, type Timer } from "../../library/base/index.ts";
+import type { Clock, Timer } from "../../library/base/index.ts";
 import { keyOf, type OwnerReference } from "../../library/kube/index.ts";
 import { FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
@@ -67,7 +67,7 @@ class GarbageCollector {
 
   #addDependent(item: Item, { metadata }: StoredObject): void {
     for (const { uid } of metadata.ownerReferences ?? []) {
-      getOrCreate(this.#dependents, uid, () => new Map()).set(idOf(item), item);
+      this.#dependents.getOrInsertComputed(uid, () => new Map()).set(idOf(item), item);
     }
   }
 

@@ -3,7 +3,7 @@
 // Suppose that the store is at revision 50, and a lagging replica is still at 47. A read from that replica starts with
 // the current objects, and undoes the last three changes. Watches replay the same log. Old entries are compacted away
 // once there are 25% more than `historySize`, and a watch from before that point gets a 410.
-import { type Clock, countLeading, getOrCreate } from "../../library/base/index.ts";
+import { type Clock, countLeading } from "../../library/base/index.ts";
 import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
 import { notFound } from "../errors.ts";
 import { ObjectTable } from "./object-table.ts";
@@ -42,7 +42,7 @@ export class Store {
   }
 
   table(resource: ServedResource): ObjectTable {
-    return getOrCreate(this.#tables, resource.id, () => new ObjectTable());
+    return this.#tables.getOrInsertComputed(resource.id, () => new ObjectTable());
   }
 
   /** Throws 404 if the object does not exist. */

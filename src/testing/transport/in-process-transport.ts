@@ -1,10 +1,4 @@
-import {
-  type Clock,
-  type ExchangeRequest,
-  type ExchangeResponse,
-  getOrCreate,
-  type Transport,
-} from "../../library/base/index.ts";
+import type { Clock, ExchangeRequest, ExchangeResponse, Transport } from "../../library/base/index.ts";
 import type { Cluster } from "../../library/kube/index.ts";
 import type { Activity } from "../activity.ts";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
@@ -62,7 +56,7 @@ export class InProcessTransport implements Transport {
 
   #replicaFor({ connection }: ExchangeRequest): Replica {
     const choose = (): Replica => this.#services.replica();
-    return connection === undefined ? choose() : getOrCreate(this.#connections, connection, choose);
+    return connection === undefined ? choose() : this.#connections.getOrInsertComputed(connection, choose);
   }
 
   async *#body({ body }: ServerResponse, request: ExchangeRequest): AsyncIterable<Uint8Array> {

@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, type Timer } from "../../library/base/index.ts";
+import type { Clock, Timer } from "../../library/base/index.ts";
 import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
@@ -221,7 +221,7 @@ export class OpenWatches {
   }
 
   open(setup: WatchSetup): WatchStream {
-    const streams = getOrCreate(this.#streams, setup.resource.id, () => new Set());
+    const streams = this.#streams.getOrInsertComputed(setup.resource.id, () => new Set());
     const onClose = (closed: WatchStream): void => void streams.delete(closed);
     const faults = this.faultsOf(setup.resource);
     const stream = new WatchStream(setup, { clock: this.#clock, store: this.#store, faults, onClose });
@@ -237,7 +237,7 @@ export class OpenWatches {
   }
 
   faultsOf({ id }: ServedResource): DeliveryFaults {
-    return getOrCreate(this.#faults, id, () => ({ ...NO_FAULTS }));
+    return this.#faults.getOrInsertComputed(id, () => ({ ...NO_FAULTS }));
   }
 
   /** Returns the open watches of one resource type or of all. */

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../library/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -165,8 +164,8 @@ export class ClusterSnapshot implements ObjectReader {
   }
 
   #labelIndex(resource: Resource, label: string): ObjectIndex {
-    const indexes = getOrCreate(this.#byLabel, resourceName(resource), () => new Map());
-    return getOrCreate(indexes, label, () => {
+    const indexes = this.#byLabel.getOrInsertComputed(resourceName(resource), () => new Map());
+    return indexes.getOrInsertComputed(label, () => {
       const index = new ObjectIndex();
       for (const [key, object] of this.#objectsOf(resource)) {
         const group = labelGroup(object, label);
@@ -177,7 +176,7 @@ export class ClusterSnapshot implements ObjectReader {
   }
 
   #objectsOf(resource: ResourceId): Map<string, DeepReadonly<KubeObject>> {
-    return getOrCreate(this.#types, resourceName(resource), () => new Map());
+    return this.#types.getOrInsertComputed(resourceName(resource), () => new Map());
   }
 }
 
@@ -200,7 +199,7 @@ class ObjectIndex {
   readonly #groups: Map<string, IndexBucket> = new Map();
 
   add(group: string, key: string, object: DeepReadonly<KubeObject>): void {
-    const known = getOrCreate(this.#groups, group, () => ({ objects: new Map(), list: undefined }));
+    const known = this.#groups.getOrInsertComputed(group, () => ({ objects: new Map(), list: undefined }));
     known.objects.set(key, object);
     known.list = undefined;
   }

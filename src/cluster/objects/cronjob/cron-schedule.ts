@@ -1,4 +1,4 @@
-import { getOrCreate, messageOf } from "../../../library/base/index.ts";
+import { messageOf } from "../../../library/base/index.ts";
 import {
   type CronExpression,
   DAY_MS,
@@ -109,7 +109,10 @@ export class CronSchedule {
 
   /** Returns the same schedule for clocks that are ahead of its zone by this much. */
   shiftedBy(ms: number): CronSchedule {
-    return getOrCreate(this.#shifted, ms, () => new CronSchedule(this.#expression, this.#zone, this.#shiftMs + ms));
+    return this.#shifted.getOrInsertComputed(
+      ms,
+      () => new CronSchedule(this.#expression, this.#zone, this.#shiftMs + ms),
+    );
   }
 
   #offsetAt(ms: number): number {

@@ -3,7 +3,7 @@
 // Without `spec.timeZone`, a schedule is in kube-controller-manager's local time, which the API doesn't expose. If `0 2
 // * * *` last ran at 07:00 UTC, the controller may be in New York, and we mustn't report the run as overdue at 02:05
 // UTC. So we keep the zones that explain the past runs, and wait until the next run is due in all of them.
-import { BoundedMap, getOrCreate } from "../../../library/base/index.ts";
+import { BoundedMap } from "../../../library/base/index.ts";
 import type { CronSchedule } from "./cron-schedule.ts";
 import { UTC } from "./time-zone.ts";
 
@@ -40,8 +40,8 @@ export interface ZoneGuess {
  * fit, so `dueEverywhereMs` always includes UTC.
  */
 export function guessZone(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
-  const known = getOrCreate(results, inUtc, () => new BoundedMap(MAX_RESULTS));
-  return getOrCreate(known, `${fromMs} ${startTimes.join(" ")}`, () => compareZones(inUtc, startTimes, fromMs));
+  const known = results.getOrInsertComputed(inUtc, () => new BoundedMap(MAX_RESULTS));
+  return known.getOrInsertComputed(`${fromMs} ${startTimes.join(" ")}`, () => compareZones(inUtc, startTimes, fromMs));
 }
 
 function compareZones(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {

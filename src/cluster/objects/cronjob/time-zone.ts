@@ -1,4 +1,4 @@
-import { BoundedMap, getOrCreate } from "../../../library/base/index.ts";
+import { BoundedMap } from "../../../library/base/index.ts";
 
 export const UTC = "UTC";
 
@@ -32,7 +32,7 @@ export class TimeZone {
 
   /** Returns undefined if there is no such zone. Names are case-sensitive, as in Kubernetes. */
   static of(name: string): TimeZone | undefined {
-    if (name === UTC) return getOrCreate(zones, name, () => new TimeZone(name, undefined));
+    if (name === UTC) return zones.getOrInsertComputed(name, () => new TimeZone(name, undefined));
     const known = zones.get(name);
     if (known) return known;
     // JavaScript also accepts offsets ("+01:00") and any case, but Kubernetes does not.
@@ -42,7 +42,7 @@ export class TimeZone {
       const format = new Intl.DateTimeFormat("en-US", { timeZone: name, timeZoneName: "longOffset" });
       const canonical = format.resolvedOptions().timeZone;
       if (canonical !== name && canonical.toLowerCase() === name.toLowerCase()) return undefined;
-      return getOrCreate(zones, name, () => new TimeZone(name, format));
+      return zones.getOrInsertComputed(name, () => new TimeZone(name, format));
     } catch {
       // It throws only for unknown zones.
       return undefined;
@@ -58,7 +58,7 @@ export class TimeZone {
   }
 
   #offsetAtStep(step: number): number {
-    return getOrCreate(this.#steps, step, () => this.#readOffset(step * STEP_MS));
+    return this.#steps.getOrInsertComputed(step, () => this.#readOffset(step * STEP_MS));
   }
 
   #readOffset(ms: number): number {

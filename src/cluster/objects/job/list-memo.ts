@@ -1,5 +1,3 @@
-import { getOrCreate } from "../../../library/base/index.ts";
-
 /** Up to this length, recomputing a value costs less than an entry in a WeakMap, whose value survives until a full garbage collection. */
 const SHORT_LIST = 16;
 
@@ -9,7 +7,7 @@ export class ListMemo<Item, Value> {
   #last: { readonly list: readonly Item[]; readonly value: Value } | undefined;
 
   get(list: readonly Item[], compute: () => Value): Value {
-    if (list.length > SHORT_LIST) return getOrCreate(this.#byLongList, list, compute);
+    if (list.length > SHORT_LIST) return this.#byLongList.getOrInsertComputed(list, compute);
     if (this.#last?.list !== list) this.#last = { list, value: compute() };
     return this.#last.value;
   }

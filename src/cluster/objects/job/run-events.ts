@@ -3,7 +3,6 @@
 // When a Job hits its deadline while its pod can't mount a volume, the Job controller deletes the pod, and only the
 // pod's events still say what went wrong. They don't refer to the Job, so we match them by name: the pods of `backup`
 // are called `backup-x7k2p`, or `backup-3-x7k2p` if the Job is indexed.
-import { getOrCreate } from "../../../library/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../library/kube/index.ts";
 import { quoted } from "../../findings/index.ts";
 import { NO_VICTIMS } from "../causes/scheduling.ts";
@@ -54,10 +53,10 @@ const groupedEvents: WeakMap<EventList, ReadonlyMap<string, EventList>> = new We
 const INDEX_LENGTHS: readonly number[] = Array.from({ length: 10 }, (_, digits) => digits + 3);
 
 function groupEvents(events: EventList): ReadonlyMap<string, EventList> {
-  return getOrCreate(groupedEvents, events, () => {
+  return groupedEvents.getOrInsertComputed(events, () => {
     const groupsOfList = new Map<string, DeepReadonly<Event>[]>();
     for (const event of events)
-      for (const key of groupKeys(event)) getOrCreate(groupsOfList, key, () => []).push(event);
+      for (const key of groupKeys(event)) groupsOfList.getOrInsertComputed(key, () => []).push(event);
     return groupsOfList;
   });
 }

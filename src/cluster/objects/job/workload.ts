@@ -4,7 +4,7 @@
 // repository says nothing about another, while the next maintenance of the same repository does make up for a failed one. So a workload
 // is the owner or the namespace, the Job's name and its labels, each without the parts that change from run to run.
 import { hash } from "node:crypto";
-import { compareText, getOrCreate, oneLine } from "../../../library/base/index.ts";
+import { compareText, oneLine } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../library/kube/index.ts";
 import { type RawFinding, shortened } from "../../findings/index.ts";
 import { annotationNames, findAnnotation } from "../cluster/annotations.ts";
@@ -53,7 +53,7 @@ export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
   if (annotated) return annotated;
   // Most Jobs are runs of CronJobs, and need no entry in the map. A run that a user starts by hand counts too, whatever its name.
   if (isRunOfCronJob(job)) return fixedWorkload(namespace, "CronJob", controllerOf(job)?.name ?? "");
-  return getOrCreate(workloads, job.metadata, () => identify(job));
+  return workloads.getOrInsertComputed(job.metadata, () => identify(job));
 }
 
 /** Returns the workload that the annotation of a Job, or of a CronJob's Job template, names. Undefined without a valid one. */

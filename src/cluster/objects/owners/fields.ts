@@ -1,5 +1,4 @@
 // Compiles the field paths of `OwnerRules`. A file of `--owners` may have any text as a path, so an invalid one is read as dotted keys.
-import { getOrCreate } from "../../../library/base/index.ts";
 import {
   type IntervalReader,
   literalPath,
@@ -22,11 +21,11 @@ const paths = new Map<string, Path>();
 const schedules = new WeakMap<OwnerSchedule, CompiledSchedule>();
 
 export function ownerPath(text: string): Path {
-  return getOrCreate(paths, text, () => tryParse(parsePath, text) ?? literalPath(text));
+  return paths.getOrInsertComputed(text, () => tryParse(parsePath, text) ?? literalPath(text));
 }
 
 export function ownerSchedule(schedule: OwnerSchedule): CompiledSchedule {
-  return getOrCreate(schedules, schedule, () => compile(schedule));
+  return schedules.getOrInsertComputed(schedule, () => compile(schedule));
 }
 
 /** All paths that the rules name. */

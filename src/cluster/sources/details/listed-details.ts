@@ -1,4 +1,4 @@
-import { Deadline, getOrCreate, omitUndefined } from "../../../library/base/index.ts";
+import { Deadline, omitUndefined } from "../../../library/base/index.ts";
 import {
   type DeepReadonly,
   type Event,
@@ -123,7 +123,7 @@ export class ListedDetails implements DetailReader {
     scopes: readonly Scope[],
     isRoutine: boolean = false,
   ): DetailList<T> {
-    const list = getOrCreate(this.#lists, JSON.stringify([resource.resource, scopes]), () => {
+    const list = this.#lists.getOrInsertComputed(JSON.stringify([resource.resource, scopes]), () => {
       const detail = { items: [], problem: "they have not been listed yet" };
       const never = Number.NEGATIVE_INFINITY;
       return {

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { getOrCreate, withoutEscapes } from "../../../library/base/index.ts";
+import { withoutEscapes } from "../../../library/base/index.ts";
 import { resources } from "../../../library/kube/index.ts";
 import type { ContainerLog } from "../../findings/index.ts";
 import type { LogFiles, LogSink } from "../../logs/index.ts";
@@ -71,7 +71,7 @@ export class DumpLogs implements LogFiles {
   addArchived(path: string, archive: ArchiveReader): void {
     const key = keyOfPath(path) ?? podOfPath(path);
     if (key === undefined) return;
-    const copier = getOrCreate(this.#byArchive, archive, () => (sinks: LogSinks) => copyFrom(archive, sinks));
+    const copier = this.#byArchive.getOrInsertComputed(archive, () => (sinks: LogSinks) => copyFrom(archive, sinks));
     this.#copiers.set(key, copier);
   }
 

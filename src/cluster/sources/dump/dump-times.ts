@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json, oneLine, parseTime, recordsIn } from "../../../library/base/index.ts";
+import { isRecord, type Json, oneLine, parseTime, recordsIn } from "../../../library/base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -104,7 +104,7 @@ export class DumpTimes {
     if (!file) return;
     this.#byUid.set(object.metadata.uid, file);
     for (const key of [typeKey(resource), keyIn(resource, object.metadata.namespace)]) {
-      getOrCreate(this.#byType, key, () => new Set()).add(file);
+      this.#byType.getOrInsertComputed(key, () => new Set()).add(file);
     }
     if (resource.kind === resources.leases.kind) {
       file.renewedMs = Math.max(file.renewedMs, renewedMs(object as DeepReadonly<Lease>));

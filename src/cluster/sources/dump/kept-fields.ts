@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, parseTime } from "../../../library/base/index.ts";
+import { isRecord, parseTime } from "../../../library/base/index.ts";
 import type { Field, Shape } from "../../../library/kube/index.ts";
 import { ELLIPSIS } from "./format.ts";
 import { isTypoOf, lettersOf } from "./spelling.ts";
@@ -34,7 +34,7 @@ const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 export function keptFields({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   if (!isRecord(json)) return json;
   const kept: Record<string, unknown> = {};
-  const meanings = getOrCreate(MEANINGS, fields, () => new Map<string, Meaning>());
+  const meanings = MEANINGS.getOrInsertComputed(fields, () => new Map<string, Meaning>());
   for (const key of Object.keys(json)) {
     const value = json[key];
     if (value === undefined || value === null) continue;

@@ -1,4 +1,4 @@
-import { getOrCreate, omitUndefined } from "../../../library/base/index.ts";
+import { omitUndefined } from "../../../library/base/index.ts";
 
 /** A problem in a file of a dump, such as an object that cannot be decoded or a time without a zone. */
 export interface DumpNote {
@@ -37,7 +37,7 @@ export class DumpNotes {
     const first = fits
       ? { file, message, ...omitUndefined({ line, object }) }
       : { file, message: "more notes like these are omitted" };
-    const note = getOrCreate(this.#notes, first.message, () => ({ first, files: new Set<string>(), times: 0 }));
+    const note = this.#notes.getOrInsertComputed(first.message, () => ({ first, files: new Set<string>(), times: 0 }));
     note.files.add(file);
     note.times += 1;
   }

@@ -2,7 +2,7 @@
 //
 // For example, if a role allows updating `widgets/status` and is bound to the account ops/widget-operator, the workload
 // with that account probably reconciles Widgets. An index only ever grows, so changed roles need a new one.
-import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
+import { compareText, isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { isOfKubernetes, parseLabelSelector } from "../../../library/kube/index.ts";
 import { scalarText } from "../../expressions/index.ts";
 import { mapIn, releasesIn, selectorText, type ServedApiType } from "../../profiles/index.ts";
@@ -205,7 +205,7 @@ export class RoleIndex {
     const byType = new Map<string, Set<string>>();
     for (const [role, own] of Map.groupBy(bindings, (binding) => binding.role)) {
       for (const type of this.#allowedBy(role, permission)) {
-        const all = getOrCreate(byType, type, () => new Set());
+        const all = byType.getOrInsertComputed(type, () => new Set());
         for (const account of own.flatMap(({ accounts }) => accounts)) all.add(account);
       }
     }

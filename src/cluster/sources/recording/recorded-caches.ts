@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json, type Sample } from "../../../library/base/index.ts";
+import { isRecord, type Json, type Sample } from "../../../library/base/index.ts";
 import { groupVersionOf } from "../../../library/kube/index.ts";
 import { CacheLag, HeadTable, type RemoteCacheStatus } from "../../../lag/index.ts";
 import { knownScope, parseTargetMetrics, ThrottlingDetector } from "../../../lag/targets/index.ts";
@@ -101,7 +101,7 @@ export class RecordedCaches {
   #headOf({ apiVersion, kind }: Json): TypeHead | undefined {
     if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
     const create = (): TypeHead => ({ ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false });
-    return getOrCreate(this.#heads, `${apiVersion} ${kind}`, create);
+    return this.#heads.getOrInsertComputed(`${apiVersion} ${kind}`, create);
   }
 
   #addScrape(target: string, samples: readonly Sample[], sentAt: number): void {
@@ -120,7 +120,7 @@ export class RecordedCaches {
     for (const { storeVersion, ...exported } of metrics.caches) {
       const labels = { target, ...exported };
       const key = [target, labels.name, labels.group, labels.version, labels.resource].join("\n");
-      const cache = getOrCreate(this.#caches, key, () => ({ lag: this.#lagOf(labels), labels, storeVersion }));
+      const cache = this.#caches.getOrInsertComputed(key, () => ({ lag: this.#lagOf(labels), labels, storeVersion }));
       cache.storeVersion = storeVersion;
       cache.lag.observe({ version: storeVersion, sentAt, receivedAt: this.#now });
     }

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../library/base/index.ts";
 import { resourceName } from "../../../library/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
 import type { DetailReader } from "../details/details.ts";
@@ -85,7 +84,7 @@ export class RecordedDigests implements DigestSource {
       if (this.#removed.has(line.resource)) return undefined;
       throw new Error("no earlier line defines a profile for its resource type");
     }
-    const watched = getOrCreate(recorded.scopes, line.namespace, () => unlisted(at));
+    const watched = recorded.scopes.getOrInsertComputed(line.namespace, () => unlisted(at));
     const problem = line.type === "DIGEST_WATCH" ? line.problem : undefined;
     watched.failure = problem === undefined ? undefined : { at: watched.failure?.at ?? at, problem };
     if (line.type === "DIGESTS") this.#replace(recorded, watched, line, at);

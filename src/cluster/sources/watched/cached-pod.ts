@@ -3,7 +3,6 @@
 // A cluster that keeps its finished Jobs may have thousands of such pods, and the checks read almost nothing from them.
 // If you make a check read another field of a succeeded pod, add it to `summarizePod`, or it will be missing whenever
 // the pod comes from a watch.
-import { getOrCreate } from "../../../library/base/index.ts";
 import {
   type ContainerStatus,
   type DeepReadonly,
@@ -74,5 +73,5 @@ function containerSuccessTime({ state, lastState, restartCount }: DeepReadonly<C
 
 function shared<T>(known: Map<string, T>, key: string, create: () => T): T {
   if (known.size > MAX_SHARED) known.clear();
-  return getOrCreate(known, key, create);
+  return known.getOrInsertComputed(key, create);
 }

@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate } from "../../../library/base/index.ts";
+import type { Clock } from "../../../library/base/index.ts";
 import type { HandlerRegistration, Informer, InformerHandler } from "../../../library/cache/index.ts";
 import { type KubeObject, type Resource, resourceName } from "../../../library/kube/index.ts";
 import { requiredTypes } from "../checked-types.ts";
@@ -66,7 +66,7 @@ export class CheckedCaches {
    * identity is the key of a map that's never cleared.
    */
   seenUntil(types: readonly Resource[]): number {
-    return getOrCreate(this.#clocks, types, () =>
+    return this.#clocks.getOrInsertComputed(types, () =>
       new CachedObjects(() => this.started()).seenUntil(types, this.#clock, this.lateMsOf),
     )();
   }

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../library/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../../library/cache/index.ts";
 import { type KubeClient, type Pod, resources } from "../../../library/kube/index.ts";
 import { type Digest, type LatestWrites, latestWrites } from "../../profiles/index.ts";
@@ -49,7 +48,7 @@ export class JobPods {
   follow(cache: Informer<Pod>, listener: UnscheduledListener): HandlerRegistration {
     const digests: WeakMap<CachedPod, Digest> = new WeakMap();
     const digestOf = (pod: CachedPod): Digest =>
-      getOrCreate(digests, pod, () => ({ ...listener.digestOf(pod), ...this.#writes.get(pod) }));
+      digests.getOrInsertComputed(pod, () => ({ ...listener.digestOf(pod), ...this.#writes.get(pod) }));
     return cache.addHandler((event) => {
       if (event.cause === "resync") return;
       const { object } = event;

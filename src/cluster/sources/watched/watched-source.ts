@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, omitUndefined } from "../../../library/base/index.ts";
+import { type Env, omitUndefined } from "../../../library/base/index.ts";
 import { Informer, type InformerHandler } from "../../../library/cache/index.ts";
 import {
   type Cluster,
@@ -315,7 +315,8 @@ export class WatchedSource implements ObjectSource {
       return resourceName(resource) === resourceName(type) && (scope.namespace ?? namespace) === namespace;
     });
     return (
-      informer && getOrCreate(this.#headsOfCaches, informer, () => this.heads.get(informer.resource, informer.scope))
+      informer &&
+      this.#headsOfCaches.getOrInsertComputed(informer, () => this.heads.get(informer.resource, informer.scope))
     );
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, type Histogram, type Span, type SpanContext } from "../../base/index.ts";
+import type { Clock, Histogram, Span, SpanContext } from "../../base/index.ts";
 import type { Resource } from "../../kube/index.ts";
 
 /** A cache that does not contain the latest writes for a key. */
@@ -76,7 +76,7 @@ export class CacheWaits {
   }
 
   start(key: string, { stale, span, startWaitSpan }: Skip): void {
-    const waiting = getOrCreate(this.#keys, key, () => ({ skipped: span, waits: new Map() }));
+    const waiting = this.#keys.getOrInsertComputed(key, () => ({ skipped: span, waits: new Map() }));
     for (const cache of stale) {
       const before = waiting.waits.get(cache.groupResource);
       const missing = Object.values(cache.missing).join();

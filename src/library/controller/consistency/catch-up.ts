@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, isAbort, messageOf, sleep } from "../../base/index.ts";
+import { type Env, isAbort, messageOf, sleep } from "../../base/index.ts";
 import type { Informer } from "../../cache/index.ts";
 import { resourceName } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
@@ -24,7 +24,7 @@ export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
   // Controllers share caches.
   const started = new Map<Informer, Promise<void>>();
   const once = (cached: CachedResource): Promise<void> =>
-    getOrCreate(started, cached.cache, () => catchUpOne(cached, env, signal));
+    started.getOrInsertComputed(cached.cache, () => catchUpOne(cached, env, signal));
   return (caches) => Promise.all([...caches].map(once));
 }
 

@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, type MetricDefinition } from "../../base/index.ts";
+import type { Env, MetricDefinition } from "../../base/index.ts";
 import { cacheLabels, type Informer, type ObservedWatch } from "../../cache/index.ts";
 import {
   compareVersions,
@@ -88,7 +88,7 @@ export class MissingWrites {
 
   /** Controllers that share a cache share the result. */
   static of(cache: Informer, env: Env): MissingWrites {
-    return getOrCreate(byCache, cache, () => new MissingWrites(cache, env));
+    return byCache.getOrInsertComputed(cache, () => new MissingWrites(cache, env));
   }
 
   private constructor(cache: Informer, env: Env) {

@@ -2,7 +2,6 @@ import {
   type Clock,
   type Env,
   formatDuration,
-  getOrCreate,
   omitUndefined,
   type Timer,
   TokenBucket,
@@ -89,7 +88,7 @@ export class OwnCacheState {
 
   /** Follows the cache until it stops. Controllers that share a cache share its series. */
   static follow(cache: Informer, env: Env, auditEveryMs: number): void {
-    getOrCreate(byCache, cache, () => new OwnCacheState(cache, env, auditEveryMs));
+    byCache.getOrInsertComputed(cache, () => new OwnCacheState(cache, env, auditEveryMs));
   }
 
   private constructor(cache: Informer, env: Env, auditEveryMs: number) {
@@ -116,7 +115,7 @@ export class OwnCacheState {
   relist(): void {
     const { clock, log } = this.#env;
     const now = clock.monotonic();
-    const limit = getOrCreate(relistLimits, clock, () => new TokenBucket(RELIST_EVERY_MS, RELIST_BURST));
+    const limit = relistLimits.getOrInsertComputed(clock, () => new TokenBucket(RELIST_EVERY_MS, RELIST_BURST));
     if (now - this.#relistedAt < STALLED_AFTER_MS || !limit.tryTake(now)) return;
     this.#relistedAt = now;
     const evidence = this.#evidence();

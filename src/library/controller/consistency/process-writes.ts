@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, StalewatchError } from "../../base/index.ts";
+import { type Env, StalewatchError } from "../../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -43,7 +43,7 @@ export class ProcessWrites {
 
   addCaches(caches: ControllerCaches): void {
     for (const cached of caches) {
-      const known = getOrCreate(this.#caches, cached.groupResource, () => []);
+      const known = this.#caches.getOrInsertComputed(cached.groupResource, () => []);
       if (known.some(({ cache }) => cache === cached.cache)) continue;
       known.push(cached);
       this.#owners.set(cached, caches);

@@ -1,5 +1,5 @@
 // Splits the reconciles that count as changes by the event behind them. go/stalewatch/origin.go follows the same rules.
-import { type Counter, getOrCreate, type Meter, type MetricDefinition } from "../../base/index.ts";
+import type { Counter, Meter, MetricDefinition } from "../../base/index.ts";
 import type { InformerEvent } from "../../cache/index.ts";
 import type { KubeObject, Resource } from "../../kube/index.ts";
 
@@ -107,7 +107,7 @@ export class ChangeOrigins {
   /** An event often arrives before the response to its write, so its origin is only known once the reconcile has ended. */
   count(event: BlamedEvent, ms: number): ChangeOrigin {
     const origin = this.#isOwn(event) ? "own_write" : event.isSpec ? "spec" : "event";
-    const series = getOrCreate(this.#series, event.resource, () => ({}));
+    const series = this.#series.getOrInsertComputed(event.resource, () => ({}));
     const { account, reconciles, seconds } = (series[origin] ??= this.#createSeries(origin, event.resource));
     account.count += 1;
     account.ms += ms;

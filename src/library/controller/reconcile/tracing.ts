@@ -3,15 +3,7 @@
 // Suppose that one reconcile creates a Job, and the Job's event triggers another. WriteSpans remembers which span wrote
 // that resourceVersion, so the second reconcile links to the first. The event may arrive before the response to the
 // write, so a span can stay open until the writes in flight have returned. It still records its true end time.
-import {
-  type Attributes,
-  BoundedMap,
-  type Env,
-  getOrCreate,
-  type Span,
-  type SpanContext,
-  type SpanLink,
-} from "../../base/index.ts";
+import { type Attributes, BoundedMap, type Env, type Span, type SpanContext, type SpanLink } from "../../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -219,7 +211,7 @@ export class WriteSpans {
 
   /** Call this before a write. Call the returned function after the response, and after `wrote`. */
   sending(resource: Resource): () => void {
-    const inFlight = getOrCreate(this.#inFlight, groupResourceOf(resource), () => new Set());
+    const inFlight = this.#inFlight.getOrInsertComputed(groupResourceOf(resource), () => new Set());
     const { promise, resolve } = Promise.withResolvers<void>();
     inFlight.add(promise);
     return () => {

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../base/index.ts";
 import type { InformerEvent } from "../../cache/index.ts";
 import { keyOf, type KubeObject, type Resource, resourceName } from "../../kube/index.ts";
 import type { DelayedAdd } from "../queue/triggers.ts";
@@ -60,6 +59,6 @@ export class TriggerLinks {
   }
 
   #of(key: string): KeyEvents {
-    return getOrCreate(this.#events, key, () => ({ links: [], names: [], omitted: 0, retry: undefined }));
+    return this.#events.getOrInsertComputed(key, () => ({ links: [], names: [], omitted: 0, retry: undefined }));
   }
 }

@@ -1,4 +1,4 @@
-import { getOrCreate, immediateResult, isRecord, noopTracer } from "../../base/index.ts";
+import { immediateResult, isRecord, noopTracer } from "../../base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -321,7 +321,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     // Another declaration of the same type may keep other fields.
     if (resource === own && metadata.uid === object.metadata.uid) this.latest = stored;
     const key = writtenKey(resource, metadata);
-    getOrCreate((this.#revisions ??= new Map()), key, () => new Revisions(metadata)).add(metadata, sent);
+    (this.#revisions ??= new Map()).getOrInsertComputed(key, () => new Revisions(metadata)).add(metadata, sent);
   }
 
   #uidOf(resource: Resource, ref: ObjectRef): string | undefined {

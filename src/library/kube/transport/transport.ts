@@ -4,7 +4,6 @@ import {
   type Clock,
   type ExchangeRequest,
   type ExchangeResponse,
-  getOrCreate,
   type Transport,
   unlessAborted,
 } from "../../base/index.ts";
@@ -151,8 +150,8 @@ export class UndiciTransport implements Transport {
     if (this.#fingerprint !== fingerprint) this.#retirePools();
     this.#fingerprint = fingerprint;
     return connection === undefined
-      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, MAX_CONNECTIONS[pool], tls))
-      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher(pool, 1, tls));
+      ? this.#dispatchers.getOrInsertComputed(pool, () => this.#createDispatcher(pool, MAX_CONNECTIONS[pool], tls))
+      : this.#dispatchers.getOrInsertComputed(`connection ${connection}`, () => this.#createDispatcher(pool, 1, tls));
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { PassThrough, pipeline, type Transform } from "node:stream";
 import { constants, createBrotliCompress, createGzip } from "node:zlib";
-import { getOrCreate, messageOf, terminalJson, type Timer } from "../../base/index.ts";
+import { messageOf, terminalJson, type Timer } from "../../base/index.ts";
 import type { AppEnv } from "../../server/index.ts";
 
 /** How often an event is sent. Every event contains the current time, so it doubles as a heartbeat. */
@@ -102,7 +102,7 @@ export class EventStream {
     const frames = new Map<string, Frame>();
     for (const reader of this.#readers) {
       const { body, endsAt, search, frame: previous, isCurrent } = reader;
-      const frame = (reader.frame = getOrCreate(frames, search, () => frameOf(snapshot(search))));
+      const frame = (reader.frame = frames.getOrInsertComputed(search, () => frameOf(snapshot(search))));
       if (body.writableEnded) continue;
       reader.isCurrent = body.writableLength === 0;
       if (reader.isCurrent) body.write(isCurrent ? changeEvent(frame, previous) : wholeEvent(frame));

@@ -3,7 +3,7 @@
 // Suppose that the program removes a sample's finalizer while its Job is still running. By the end of the step, both
 // objects are gone. The mirror still has their entries, with the resourceVersion at which each was created, deleted and
 // removed, so we can tell which went first. Each run starts with a new mirror.
-import { getOrCreate, type Json, recordsIn } from "../../../library/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   type Api,
   fieldsAt,
@@ -65,7 +65,7 @@ export class Mirror {
 
   /** Starts to watch a type, and resolves when no later change can be missed. Ignores a type that cannot be listed, such as a review. */
   follow(type: ApiType): Promise<void> {
-    return getOrCreate(this.#followed, typeName(type), () => this.#start(type));
+    return this.#followed.getOrInsertComputed(typeName(type), () => this.#start(type));
   }
 
   /** Returns the owners that the mirror knows. */
@@ -120,7 +120,7 @@ export class Mirror {
     const { uid, resourceVersion, deletionTimestamp, finalizers = [] } = object.metadata;
     const version = BigInt(resourceVersion);
     const before = this.entries.get(uid)?.object;
-    const entry = getOrCreate(this.entries, uid, () => ({
+    const entry = this.entries.getOrInsertComputed(uid, () => ({
       type,
       object,
       versions: [],

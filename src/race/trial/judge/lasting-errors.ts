@@ -4,7 +4,6 @@
 // pods run no containers. The error repeats, and every baseline run logs it after its last useful write, so it counts
 // as lasting. An error that's followed by more progress doesn't.
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
-import { getOrCreate } from "../../../library/base/index.ts";
 import { hasEffect } from "../play/changed-fields.ts";
 import { startOfSamples, programWrites, type RunRecord } from "../play/run-record.ts";
 import type { OutputLine } from "../setup.ts";
@@ -61,7 +60,7 @@ function repeatedShapesIn(run: RunRecord): readonly string[] {
 
 /** Returns the errors from the first sample until the program has finished with the last. */
 function errorsIn(run: RunRecord): readonly LoggedError[] {
-  return getOrCreate(errorsOfRuns, run, () => {
+  return errorsOfRuns.getOrInsertComputed(run, () => {
     const from = startOfSamples(run);
     const during = run.output.filter(({ at }) => at >= from && at <= run.samplesEndedAt);
     const errors = during.filter(({ text }) => parseLogLine(text).level === "error" && !ORDINARY_ERROR.test(text));

@@ -8,7 +8,6 @@ import {
   type Clock,
   type ExchangeRequest,
   type ExchangeResponse,
-  getOrCreate,
   type Json,
   recordsIn,
   sleep,
@@ -141,7 +140,7 @@ export class RunRecorder {
     const response = await this.#upstream.exchange({ ...request, pool: "watches" });
     if (!isSuccess(response)) return response;
     const resource = typeName(path);
-    getOrCreate(this.watchedNamespaces, resource, () => new Set()).add(path.namespace ?? "");
+    this.watchedNamespaces.getOrInsertComputed(resource, () => new Set()).add(path.namespace ?? "");
     if (!this.watched.has(resource)) {
       this.watched.set(resource, false);
       this.lastWatchAt = this.#clock.monotonic();

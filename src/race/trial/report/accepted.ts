@@ -18,6 +18,6 @@ export function unmatchedPatterns(titles: readonly string[], patterns: readonly 
 
 /** In a pattern, `*` matches any text. */
 export function fitsGlob(title: string, pattern: string): boolean {
-  const parts = pattern.split("*").map((part) => part.replace(/\W/g, "\\$&"));
+  const parts = pattern.split("*").map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join(".*")}$`, "s").test(title);
 }
