@@ -1,8 +1,11 @@
 // Options for the SDK from the OTEL_* variables. The specification ignores the case of their values, and the SDK does not.
+import { readFileSync } from "node:fs";
+import type { AgentOptions } from "node:https";
 import { diag, type TextMapPropagator } from "@opentelemetry/api";
 import {
   CompositePropagator,
   getNumberFromEnv,
+  getStringFromEnv,
   getStringListFromEnv,
   W3CBaggagePropagator,
   W3CTraceContextPropagator,
@@ -31,6 +34,7 @@ export interface ExporterOptions {
   readonly concurrencyLimit: number;
   readonly timeoutMillis?: number;
   readonly compression?: CompressionAlgorithm;
+  readonly httpAgentOptions: AgentOptions;
 }
 
 const COMPRESSIONS: ReadonlyMap<string, CompressionAlgorithm> = new Map([
@@ -38,7 +42,9 @@ const COMPRESSIONS: ReadonlyMap<string, CompressionAlgorithm> = new Map([
   ["none", CompressionAlgorithm.NONE],
 ]);
 
-export function exporterOptions(signal: "TRACES" | "METRICS"): ExporterOptions {
+type Signal = "TRACES" | "METRICS";
+
+export function exporterOptions(signal: Signal): ExporterOptions {
   const valueOf = (name: string): string =>
     lowerCase(`OTEL_EXPORTER_OTLP_${signal}_${name}`) || lowerCase(`OTEL_EXPORTER_OTLP_${name}`);
   const compression = COMPRESSIONS.get(valueOf("COMPRESSION"));
@@ -48,7 +54,29 @@ export function exporterOptions(signal: "TRACES" | "METRICS"): ExporterOptions {
     // An exporter retries until its timeout, and keeps the process alive that long. The default of 10 s is longer than a shutdown may take.
     ...(valueOf("TIMEOUT") === "" && { timeoutMillis: 5_000 }),
     ...omitUndefined({ compression }),
+    httpAgentOptions: directConnection(signal),
   };
+}
+
+/**
+ * The SDK would use HTTP_PROXY and HTTPS_PROXY, even for a collector on localhost or in the cluster. Options for the agent replace
+ * all of the SDK's, so they have to include the TLS files.
+ */
+function directConnection(signal: Signal): AgentOptions {
+  const read = (name: string): Buffer | undefined =>
+    readFileIn(`OTEL_EXPORTER_OTLP_${signal}_${name}`, `OTEL_EXPORTER_OTLP_${name}`);
+  const tls = { ca: read("CERTIFICATE"), cert: read("CLIENT_CERTIFICATE"), key: read("CLIENT_KEY") };
+  return { keepAlive: true, proxyEnv: undefined, ...tls };
+}
+
+/** Reads the file in the first variable that is set. */
+function readFileIn(...variables: readonly string[]): Buffer | undefined {
+  const path = variables.map(getStringFromEnv).find((value) => value !== undefined);
+  try {
+    return path === undefined ? undefined : readFileSync(path);
+  } catch {
+    return undefined; // The SDK tries to read it too, and warns.
+  }
 }
 
 const SAMPLERS: ReadonlyMap<string, () => Sampler> = new Map<string, () => Sampler>([
