@@ -24,3 +24,12 @@ it.each([
   const queues = [{ name: "job", depth: 0, longestRunningSeconds: 0 }];
   expect(causeInTarget(JOB_CONTROLLER, [{ name: PROGRAM, queues, caches, isThrottled: false }])?.remark).toBe(remark);
 });
+
+it.each([
+  ["hung-worker", { depth: 0, longestRunningSeconds: 600 }],
+  ["deep-queue", { depth: 5_000, longestRunningSeconds: 1 }],
+])("reports %s even if the pods cache is lagging too", (cause, queue) => {
+  const caches = [{ name: PROGRAM, group: "", resource: "pods", state: "lagging" }];
+  const queues = [{ name: "job", ...queue }];
+  expect(causeInTarget(JOB_CONTROLLER, [{ name: PROGRAM, queues, caches, isThrottled: true }])?.cause).toBe(cause);
+});

@@ -27,12 +27,16 @@ export function causeInTarget(
       ({ group, resource }) => caches.find((other) => other.group === group && other.resource === resource) ?? [],
     );
     if (!queue && name !== program && !used.some((cache) => cache.name === program)) continue;
-    const stale = used.find(({ state }) => state === "lagging" || state === "stalled");
+    const ofQueue = queue && causeOfQueue(queue, isThrottled);
+    // A stale cache of children doesn't explain a stuck worker or a deep queue, and often lags under the same load.
+    const isBusy = ofQueue !== undefined && ofQueue.cause !== "empty-queue";
+    const suspects = isBusy ? used.filter(({ resource }) => resource === own.resource) : used;
+    const stale = suspects.find(({ state }) => state === "lagging" || state === "stalled");
     if (stale) {
       const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
       return { cause: "stale-cache", remark: `: its ${stale.resource} cache is ${stale.state}`, next };
     }
-    if (queue) return causeOfQueue(queue, isThrottled);
+    if (queue) return ofQueue;
   }
   return undefined;
 }
