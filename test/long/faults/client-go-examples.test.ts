@@ -23,7 +23,9 @@ import {
 const ROOT = join(import.meta.dirname, "../../..");
 const TOOLS = join(ROOT, "tools/real-components");
 const MODULE = readFileSync(join(TOOLS, "go.mod"), "utf8");
-const VERSION = /k8s\.io\/client-go (v\S+)/.exec(MODULE)?.[1];
+const CLIENT_GO = `k8s.io/client-go@${/k8s\.io\/client-go (v\S+)/.exec(MODULE)?.[1]}`;
+/** Only its source is used, with the dependencies of MODULE. */
+const SAMPLE_CONTROLLER = "k8s.io/sample-controller@v0.37.4";
 const FOOS = "/apis/samplecontroller.k8s.io/v1alpha1/namespaces/default/foos";
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 /** client-go alone would keep a frozen watch for at least 5 minutes. */
@@ -36,7 +38,7 @@ const run = (folder: string, command: string, ...args: string[]) => promisify(ex
 async function build(module: string, path: string, variable: string, edit?: (folder: string) => void): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "stalewatch-example-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { stdout } = await run(folder, "go", "mod", "download", "-json", `${module}@${VERSION}`);
+  const { stdout } = await run(folder, "go", "mod", "download", "-json", module);
   await run(folder, "cp", "-r", "--no-preserve=mode", `${join(JSON.parse(stdout).Dir, path)}/.`, ".");
   // With the dependencies and the flag of build-tools.sh, Go has most of it compiled.
   const requirements = MODULE.replace(/^module .*/, "module k8s.io/sample-controller").replace("../..", ROOT);
@@ -86,10 +88,10 @@ function addGate(folder: string, port: number): void {
 
 describeReal("client-go's examples with WrapConfig", ["openssl", "etcd", "kube-apiserver"], () => {
   test("work as before, and heal their frozen watches", async () => {
-    const workqueue = await build("k8s.io/client-go", "examples/workqueue", "config");
-    const sample = await build("k8s.io/sample-controller", ".", "cfg");
+    const workqueue = await build(CLIENT_GO, "examples/workqueue", "config");
+    const sample = await build(SAMPLE_CONTROLLER, ".", "cfg");
     const port = await freePort();
-    const gated = await build("k8s.io/sample-controller", ".", "cfg", (folder) => addGate(folder, port));
+    const gated = await build(SAMPLE_CONTROLLER, ".", "cfg", (folder) => addGate(folder, port));
     await using stack = new AsyncDisposableStack();
     const cluster = stack.use(await RealCluster.start({ controllerManager: false }));
     const { raw } = cluster;
