@@ -24,7 +24,9 @@ export class Authority {
     this.#directory = directory;
     this.ca = this.#files(name);
     if (existsSync(this.ca.certFile)) return;
-    openssl(...newCertificate, `-subj=/CN=${name}`, ...outputs(this.ca));
+    // Python only trusts an authority that states its key usage, as that of kubeadm does.
+    const usage = "-addext=keyUsage=critical,digitalSignature,keyCertSign";
+    openssl(...newCertificate, `-subj=/CN=${name}`, usage, ...outputs(this.ca));
   }
 
   /** Issues a certificate for clients and servers. `organization` is the Kubernetes group of a client, and `addresses` are those of a server besides loopback. */
