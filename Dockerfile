@@ -2,7 +2,7 @@
 # The image contains Node, its libraries and the bundled commands, but no shell and no package manager. `stalewatch` is in its PATH.
 # `npm run image` builds it without Docker, with the settings of the last stage.
 # docker build --build-arg COMMIT="$(git rev-parse HEAD)" . adds the commit to `stalewatch version`.
-FROM node:26-bookworm-slim AS build
+FROM node:26-bookworm AS build
 WORKDIR /src
 COPY package.json package-lock.json ./
 COPY tools/node tools/node

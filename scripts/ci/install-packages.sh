@@ -2,7 +2,7 @@
 # Installs the Debian packages that .ci/run needs. With --all, it adds those that only the long suites and benchmarks need. Needs root.
 set -euo pipefail
 
-packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core fonts-liberation zsh fish curl)
+packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core fonts-liberation zsh fish curl binutils)
 packages+=(containerd runc containernetworking-plugins busybox-static iptables iproute2 conntrack python3-minimal) # for the real node
 case "$*" in
   "") ;;

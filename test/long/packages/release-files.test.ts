@@ -33,9 +33,11 @@ class Root {
     chmodSync(this.path, 0o755);
   }
 
+  /** Without an ld.so.cache, the loader only searches its default folders. */
   async addLibrariesOf(program) {
     const { stdout } = spawnSync("ldd", [program], { encoding: "utf8" });
-    for (const path of stdout.match(/\/\S+/g) ?? []) await output("install", "-D", path, join(this.path, path));
+    for (const [, name, path] of stdout.matchAll(/^\t(?:(\S+) => )?(\/\S+)/gm))
+      await output("install", "-D", path, join(this.path, name ? `usr/lib/${name}` : path));
   }
 
   run(...line) {
