@@ -35,6 +35,7 @@ OpenTelemetry's standard variables turn the export on:
 
 - Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\`, \`OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE\` and \`OTEL_SDK_DISABLED\` work as
   [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/). Write \`gzip\` in lower case, or the SDK logs a warning. Stalewatch doesn't read \`OTEL_CONFIG_FILE\`, and warns if it's set.
+- Exports over HTTP go straight to the collector, even if \`HTTP_PROXY\` or \`HTTPS_PROXY\` is set.
 - A pushed series without the label \`namespace\` gets that of the pod, as in a scrape. \`OTEL_RESOURCE_ATTRIBUTES=k8s.namespace.name=NAME\` overrides it.
 - The service name is the option \`program\`, or else the name of the first controller. It is \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
 - In a pod, \`service.instance.id\` is \`NAMESPACE.POD.SERVICE\`, so series continue after a container restart. The pod's name comes from the host name, so with \`hostNetwork\`, set \`k8s.pod.name\` in \`OTEL_RESOURCE_ATTRIBUTES\`. If two processes in a pod share a service name, give each its own \`k8s.container.name\` or \`service.instance.id\` there.
