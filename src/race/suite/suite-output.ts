@@ -9,6 +9,9 @@ const BUILD_FAILURE = /^FAIL\s.*\[(?:build|setup) failed\]$|^Failed to compile /
 const PACKAGE_END = /^(?:ok {2}|FAIL)\t(\S+)\t/;
 /** With -json, a test binary puts this before the lines of the framework. */
 const FRAME = "\u0016";
+/** It also puts ^O and ^N around each error, and an escape character before any of its markers that a test prints. */
+// oxlint-disable-next-line no-control-regex
+const MARKERS = /\u001B([\u000E\u000F\u001B])|[\u000E\u000F]/g;
 
 export class SuiteOutput {
   hasBuildFailure = false;
@@ -75,7 +78,7 @@ function resultLine({ outcome, test, durationMs }: TestResult): string {
 }
 
 function plainLine(line: string): string {
-  return withoutEscapes(line.slice(line.lastIndexOf(FRAME) + 1))
+  return withoutEscapes(line.slice(line.lastIndexOf(FRAME) + 1).replace(MARKERS, "$1"))
     .trimEnd()
     .slice(0, MAX_LINE_LENGTH);
 }

@@ -174,6 +174,15 @@ describe("the wrapper", () => {
     expect(output.results).toMatchObject(isRead ? [result] : []);
   });
 
+  it("reads a colored error between the markers that -json adds", () => {
+    const output = new SuiteOutput();
+    const add = output.addWrapped("/a");
+    add("\u0016=== RUN   TestSame", 800);
+    add("\u000F    a_test.go:3: \u001B\u001B[1mno\u000E", 900);
+    add("\u0016--- FAIL: TestSame (0.00s)", 950);
+    expect(output.results).toMatchObject([{ test: "TestSame", messages: [{ at: 900, text: "no" }] }]);
+  });
+
   it.each([
     ["-test.list=.", ""],
     ["-test.run=.", `${WRAPPER_NOTICE}\n`],
