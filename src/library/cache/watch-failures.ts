@@ -11,6 +11,7 @@ import type { WatchEvidence } from "./watch-evidence.ts";
 const WORKS_AFTER_MS = 5_000;
 
 const FAILED_CONVERSION = /\bconversion webhook for /;
+const OLD_ETCD = /\bstorage feature RequestWatchProgress is disabled/;
 
 const REASONS: Readonly<Record<FailureReason, StaleReason | undefined>> = {
   unreachable: "unreachable",
@@ -40,9 +41,12 @@ function mayHideConversion(reason: StaleReason | undefined): boolean {
   return reason === "throttled" || reason === "server_error";
 }
 
-/** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */
+/**
+ * Returns true if the API server can't serve WatchList. Without that feature, it rejects the parameters. With the feature
+ * but an etcd that is too old for it, it reports an internal error.
+ */
 export function isWatchListRefused(thrown: unknown): boolean {
-  return thrown instanceof ApiError && [400, 405, 422].includes(thrown.status);
+  return thrown instanceof ApiError && ([400, 405, 422].includes(thrown.status) || OLD_ETCD.test(thrown.message));
 }
 
 /** Returns true if a watch has failed because the type doesn't support that verb, as with `metrics.k8s.io`. */

@@ -38,14 +38,18 @@ describe("the first list", () => {
     expect([rig.server.watches.length, rig.server.lists.length]).toEqual([1, 0]);
   });
 
-  test("lists page by page if the API server rejects WatchList, and does not try it again", async () => {
+  test.each([
+    ["rejects WatchList", rejected()],
+    ["has an etcd without WatchList", apiError(500, "the required storage feature RequestWatchProgress is disabled")],
+  ])("lists page by page if the API server %s, and does not try it again", async (_, error) => {
     await rig.start({ streams: true });
-    await rig.failWatch(rejected());
+    await rig.failWatch(error);
+    expect(rig.informer.status().lastError).toBeUndefined();
     expect(rig.server.lastList.options).not.toHaveProperty("resourceVersion");
     rig.server.lastList.respond("9", [object("a", 3)], { last: false });
     await rig.respond("9", [object("b", 4)]);
     expect(rig.keys()).toEqual(["a@3", "b@4"]);
-    expect(rig.meter.total("stalewatch_list_failures_total", { reason: "rejected" })).toBe(0);
+    expect(rig.meter.total("stalewatch_list_failures_total")).toBe(0);
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(2_000);
     expect([rig.server.lists.length, rig.server.watches.length]).toEqual([2, 2]);
