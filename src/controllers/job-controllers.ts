@@ -118,7 +118,8 @@ function waitingJobsProblem(
   if (!first) return undefined;
   const unreconciled = waiting.filter(({ since }) => !(lastReconcileAt > Date.parse(since ?? "")));
   const severity = first.severity === "critical" && unreconciled.length > 1 ? "critical" : "warning";
-  const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name, children: CHILDREN[name] };
+  const types = { group: "batch", resource: `${name}s`, children: CHILDREN[name] };
+  const names = { ...CONTROLLER_MANAGER, ...types, queue: name, cacheName: CONTROLLER_MANAGER.program };
   const program = diagnose(process, causeInTarget(names, targets));
   const { since, silencedUntil } = first;
   return {

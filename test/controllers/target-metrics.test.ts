@@ -5,6 +5,7 @@ const PROGRAM = "kube-controller-manager";
 const JOB_CONTROLLER = {
   program: PROGRAM,
   queue: "job",
+  cacheName: PROGRAM,
   group: "batch",
   resource: "jobs",
   children: { group: "", resource: "pods" },
@@ -32,4 +33,13 @@ it.each([
   const caches = [{ name: PROGRAM, group: "", resource: "pods", state: "lagging" }];
   const queues = [{ name: "job", ...queue }];
   expect(causeInTarget(JOB_CONTROLLER, [{ name: PROGRAM, queues, caches, isThrottled: true }])?.cause).toBe(cause);
+});
+
+it.each([
+  [PROGRAM, "stale-cache"],
+  ["orders", undefined],
+])("goes by the name of a target's caches, %s, if its queue has the Job controller's name", (name, cause) => {
+  const caches = [{ name, group: "", resource: "pods", state: "stalled" }];
+  const queues = [{ name: "job", depth: 0, longestRunningSeconds: 0 }];
+  expect(causeInTarget(JOB_CONTROLLER, [{ name: "target", queues, caches, isThrottled: false }])?.cause).toBe(cause);
 });

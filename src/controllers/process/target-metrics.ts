@@ -10,6 +10,8 @@ interface QueueNames extends CachedType {
   readonly queue: string;
   /** The type that the controller creates, if its objects can also wait for a change to one of those. */
   readonly children?: CachedType;
+  /** The name that the program is known to give its caches. It rules out an operator whose queue has the same name. */
+  readonly cacheName?: string;
 }
 
 export const HUNG_SECONDS = 60;
@@ -17,11 +19,13 @@ export const DEEP_QUEUE = 10;
 
 /** Finds in the scraped `/metrics` of a program why its controller does not respond: a stale cache, a hung worker, a deep or empty queue. */
 export function causeInTarget(
-  { program, queue: queueName, children, ...own }: QueueNames,
+  { program, queue: queueName, children, cacheName, ...own }: QueueNames,
   processes: readonly ScrapedProcess[],
 ): ProcessDiagnosis | undefined {
   const types = children ? [own, children] : [own];
   for (const { name, queues, caches, isThrottled } of processes) {
+    const hasOtherName = cacheName && caches.length > 0 && caches.every((cache) => cache.name !== cacheName);
+    if (hasOtherName && name !== program) continue;
     const queue = queues.find((other) => other.name === queueName);
     const used = types.flatMap(
       ({ group, resource }) => caches.find((other) => other.group === group && other.resource === resource) ?? [],
