@@ -60,6 +60,6 @@ describe.each(["main.cjs", "main.mjs"])("the guide's bundle %s", (file) => {
   test("warns and reconciles if its exporter cannot be loaded", async () => {
     const { stdout, stderr } = await run(process.execPath, [file, "grpc"], alone);
     expect(stdout).toBe("reconciled\n");
-    expect(stderr).toMatch(/Cannot start OTLP export|OTLP export failed/);
+    expect(stderr).toContain("keep stalewatch out of your bundle");
   });
 });

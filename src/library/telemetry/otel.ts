@@ -124,12 +124,11 @@ async function startExports(
       });
       if (signal === "traces" && !registeredTracer()) warn(signal, "Reconciles are not traced", SECOND_COPY);
     } catch (error) {
-      const remedy = "set another OTEL_EXPORTER_OTLP_PROTOCOL, or keep stalewatch out of your bundle";
       warn(signal, "Cannot start OTLP export", {
         signal,
         protocol: settings.protocol,
         problem: messageOf(error),
-        remedy,
+        remedy: BUNDLE_REMEDY,
       });
     }
   };
@@ -154,14 +153,23 @@ function oncePerMinute(log: Log, clock: Clock): Warn {
   };
 }
 
+const BUNDLE_REMEDY = "set another OTEL_EXPORTER_OTLP_PROTOCOL, or keep stalewatch out of your bundle";
+/** The gRPC exporters only load their client at the first export. In a bundle, that fails with one of these codes. */
+const LOAD_ERRORS: ReadonlySet<unknown> = new Set(["MODULE_NOT_FOUND", "ERR_INVALID_ARG_VALUE"]);
+
 /** Logs failed exports. Signals with the same endpoint share a line. */
 function failureLog(
   signal: Signal,
   { endpoint, protocol, variable }: OtlpSettings,
   warn: Warn,
 ): (error: unknown) => void {
-  const remedy = `check that a collector accepts ${signal} over ${protocol} there, or change ${variable}`;
-  return (error) => warn(endpoint, "OTLP export failed", { endpoint, problem: problemOf(error), remedy });
+  const usual = `check that a collector accepts ${signal} over ${protocol} there, or change ${variable}`;
+  return (error) => {
+    const isUnloadable =
+      protocol === "grpc" && error instanceof Error && "code" in error && LOAD_ERRORS.has(error.code);
+    const remedy = isUnloadable ? BUNDLE_REMEDY : usual;
+    warn(endpoint, "OTLP export failed", { endpoint, problem: problemOf(error), remedy });
+  };
 }
 
 /** An AggregateError has one error per address of the host. The code of an HTTP exporter's error is the status. */
