@@ -43,13 +43,18 @@ import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** Returns the checks for pods whose Job a dump lacks. The checks of Jobs run on each such pod as if it were a Job with one pod. */
 export function podsWithoutJob(snapshot: ClusterSnapshot): EvaluatedType<Pod> {
-  const unrepeated = findUnresolvedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
+  // Finding these sorts all pods, so it waits for a pod without its Job, which most dumps don't have.
+  let unresolved: ReadonlySet<string> | undefined;
+  const isUnresolved = ({ metadata }: DeepReadonly<Pod>): boolean => {
+    unresolved ??= findUnresolvedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
+    return unresolved.has(metadata.uid);
+  };
   return {
     resource: resources.pods,
     order: [
       { stage: "being deleted", applies: isDeleting, checks: podOrder.flatMap(({ checks }) => checks), final: true },
       { stage: "not finished", applies: (pod) => !isFinishedPod(pod), checks: jobChecks.map(forPod), final: true },
-      { stage: "failed", applies: (pod) => unrepeated.has(pod.metadata.uid), checks: [podFailed], final: true },
+      { stage: "failed", applies: isUnresolved, checks: [podFailed], final: true },
     ],
     reads: [],
     select(pod) {
