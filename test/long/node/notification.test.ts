@@ -3,13 +3,16 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { codeBlocks, read } from "../../docs/markdown.ts";
-import { CHART, helm, kubectl } from "../../real/chart/tools.ts";
+import { CHART, helm, kubectl, objectsOf } from "../../real/chart/tools.ts";
 import { eventually, type Json, pause } from "../../real/harness/index.ts";
 import { crane, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
 import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
+import { apply } from "../../real/node/operators/manifests.ts";
 import { installStack, startWebhook, type Webhook } from "./notification/stack.ts";
 import { offerVolume } from "./notification/volume.ts";
+import { clusterApi } from "./operators/cluster-api.ts";
+import { sealedSecrets } from "./operators/sealed-secrets.ts";
 
 const POLLING = { timeout: 6 * 60_000, interval: 5_000 };
 const PROMETHEUS = "/api/v1/namespaces/monitoring/pods/prometheus-stack-0:9090/proxy/api/v1";
@@ -206,4 +209,17 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   await expect
     .poll(doctor, POLLING)
     .toSatisfy((output: string) => /^ok +receiver/m.test(output) && !/^(?:FAIL|skip)/m.test(output));
+});
+
+test("the PodMonitors that doctor prints get two plain operators scraped, one with the guide's token", async () => {
+  await using _protected = (await clusterApi.install(node())).workload;
+  await using _plain = (await sealedSecrets.install(node())).workload;
+  await upgrade(); // The guide asks for this after an operator is installed.
+  const printed = (await doctor()).match(/^apiVersion: monitoring.*\n(?:(?:kind|metadata|spec):.*\n| .*\n)+/gm) ?? [];
+  const monitors = objectsOf(printed.join("---\n"));
+  expect(monitors.map(({ metadata }) => metadata.name)).toEqual([clusterApi.deployment, sealedSecrets.deployment]);
+
+  const token = codeBlocks(read("docs/install.md")).find(({ text }) => text.includes("metrics-token"))?.text ?? "";
+  await apply(node(), [...objectsOf(token.replaceAll("NAMESPACE", clusterApi.namespace)), ...monitors]);
+  await expect.poll(doctor, POLLING).toMatch(/^ok +operators /m);
 });
