@@ -128,8 +128,9 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
     return { skewMs, readings };
   }
 
-  test("bounds from --prometheus contain the true lag, also with clocks 5 s apart", async () => {
-    const observers = [await observe(0), await observe(5_000), await observe(-5_000)];
+  test("bounds from --prometheus contain the true lag, also with clocks 3 s apart", async () => {
+    // At about 5 s, a sidecar would switch to the API server's time, which is also Prometheus's.
+    const observers = [await observe(0), await observe(3_000), await observe(-3_000)];
     await using commits = await CommitTimes.start(cluster);
     await using load = new JobLoad(cluster);
     const allReport = (what: string, isWanted: (reading: Reading) => boolean): Promise<unknown> =>
