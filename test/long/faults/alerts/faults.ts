@@ -118,14 +118,15 @@ const lostLeader: Fault = {
   shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*Not working \| Lease .* has no leader/,
   async inject(monitored) {
     const { cluster, controllerManager } = monitored;
-    // With the real thresholds, the sidecar sees the expired Lease before any Job counts as stuck. It still polls Leases
-    // only every 10 s here, so the shortened thresholds have to allow for that.
+    // With the real thresholds, the Lease is reported first, then the Jobs, and then the alert fires and counts them. The
+    // sidecar still polls Leases only every 10 s here, so that order needs a head start that is longer than a poll.
     await monitored.sidecar.stop();
     await monitored.startSidecar(15_000);
     await controllerManager.kill();
     // Shortens the lease like all other durations. A running leader could not keep one that is so short.
     const lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
     await cluster.raw.patch(lease, { spec: { leaseDurationSeconds: 1 } });
+    await createJob(cluster, "steady", "without-leader", { ttlSecondsAfterFinished: 5 });
   },
   fix: (monitored) => monitored.startControllerManager(),
 };

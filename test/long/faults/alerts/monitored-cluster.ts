@@ -104,17 +104,14 @@ export class MonitoredCluster implements AsyncDisposable {
     this.controllerManager = this.#stack.use(await ControllerManager.start(this.cluster, options));
   }
 
-  /**
-   * Shortens the thresholds, except for the checks in `unchanged`. `headStartMs` is added to all of them but the one
-   * for Leases.
-   */
+  /** Shortens the thresholds, except for the checks in `unchanged`, and adds `headStartMs` to each. */
   async startSidecar(headStartMs = 0, unchanged: readonly string[] = []): Promise<void> {
     const { authority, admin, directory } = this.cluster;
     const thresholds = checks
       .filter(({ id, thresholds: { warningMs } }) => Number.isFinite(warningMs) && !unchanged.includes(id))
       .map(({ id, thresholds: { warningMs } }) => ({
         check: id,
-        warning: `${id === "stale-lock" ? 30_000 / SPEED : warningMs / SPEED + headStartMs}ms`,
+        warning: `${(id === "stale-lock" ? 30_000 : warningMs) / SPEED + headStartMs}ms`,
       }));
     writeFileSync(join(directory, "thresholds.yaml"), JSON.stringify(thresholds));
     const args = [
