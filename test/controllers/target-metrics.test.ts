@@ -38,7 +38,7 @@ it.each([
 it.each([
   [PROGRAM, "stale-cache"],
   ["orders", undefined],
-])("goes by the name of a target's caches, %s, if its queue has the Job controller's name", (name, cause) => {
+])("uses the cache name (%s) to tell the Job controller from an operator with a job queue", (name, cause) => {
   const caches = [{ name, group: "", resource: "pods", state: "stalled" }];
   const queues = [{ name: "job", depth: 0, longestRunningSeconds: 0 }];
   expect(causeInTarget(JOB_CONTROLLER, [{ name: "target", queues, caches, isThrottled: false }])?.cause).toBe(cause);

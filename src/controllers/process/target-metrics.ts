@@ -10,7 +10,7 @@ interface QueueNames extends CachedType {
   readonly queue: string;
   /** The type that the controller creates, if its objects can also wait for a change to one of those. */
   readonly children?: CachedType;
-  /** The name that the program is known to give its caches. It rules out an operator whose queue has the same name. */
+  /** The name that the process gives its caches, if known. This rules out an operator whose queue has the same name. */
   readonly cacheName?: string;
 }
 

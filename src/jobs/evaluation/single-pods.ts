@@ -43,7 +43,7 @@ import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** Returns the checks for pods whose Job a dump lacks. The checks of Jobs run on each such pod as if it were a Job with one pod. */
 export function podsWithoutJob(snapshot: ClusterSnapshot): EvaluatedType<Pod> {
-  // Finding these sorts all pods, so it waits for a pod without its Job, which most dumps don't have.
+  // Finding unresolved failures sorts all pods, so put it off until a pod lacks its Job. Most dumps have no such pod.
   let unresolved: ReadonlySet<string> | undefined;
   const isUnresolved = ({ metadata }: DeepReadonly<Pod>): boolean => {
     unresolved ??= findUnresolvedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));

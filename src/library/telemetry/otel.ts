@@ -154,7 +154,10 @@ function oncePerMinute(log: Log, clock: Clock): Warn {
 }
 
 const BUNDLE_REMEDY = "set another OTEL_EXPORTER_OTLP_PROTOCOL, or keep stalewatch out of your bundle";
-/** The gRPC exporters only load their client at the first export. In a bundle, that fails with one of these codes. */
+/**
+ * The gRPC exporters only load their client at the first export. An ES module bundle then can't find it, and a CommonJS
+ * bundle has no `import.meta.url` to search from, which Node reports as an invalid argument.
+ */
 const LOAD_ERRORS: ReadonlySet<unknown> = new Set(["MODULE_NOT_FOUND", "ERR_INVALID_ARG_VALUE"]);
 
 /** Logs failed exports. Signals with the same endpoint share a line. */

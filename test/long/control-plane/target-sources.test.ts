@@ -129,7 +129,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
   }
 
   test("bounds from --prometheus contain the true lag, also with clocks 3 s apart", async () => {
-    // At about 5 s, a sidecar would switch to the API server's time, which is also Prometheus's.
+    // At about 5 s, a sidecar would switch to the API server's clock, which would cancel the skew.
     const observers = [await observe(0), await observe(3_000), await observe(-3_000)];
     await using commits = await CommitTimes.start(cluster);
     await using load = new JobLoad(cluster);
@@ -162,9 +162,11 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
           !contains(reading, truthOf({ ...reading, observedAt: new Date(scrape.at).toISOString() }, events, commits))
         );
       });
-      const width = Math.max(...measured.map((it) => (it.lagUpperBoundSeconds ?? 0) - (it.lagLowerBoundSeconds ?? 0)));
+      const widths = measured.map((it) => (it.lagUpperBoundSeconds ?? 0) - (it.lagLowerBoundSeconds ?? 0));
+      const width = Math.max(...widths);
       console.log(`skew ${skewMs} ms: ${measured.length} ranges, ${wrong.length} wrong, widest ${width.toFixed(1)} s`);
       expect(measured.length).toBeGreaterThan(10);
+      expect(Math.min(...widths), "a range that is wider than the skew could hide it").toBeLessThan(3);
       expect(wrong).toEqual([]);
     }
   });
