@@ -130,6 +130,14 @@ export const installed: MetricDefinition<never> = {
   stability: "ALPHA",
 };
 
+export const stateLoaded: MetricDefinition<never> = {
+  name: "stalewatch_state_loaded",
+  type: "gauge",
+  help: "Whether the sidecar has read its saved state, or knows that it has none. While this is 0, the rules keep its alerts firing.",
+  labels: {},
+  stability: "ALPHA",
+};
+
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
@@ -225,6 +233,7 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   alertSinceWith([]),
   alertInfo,
   installed,
+  stateLoaded,
   stuckObjects,
   silencedObjects,
   runningJobs,
