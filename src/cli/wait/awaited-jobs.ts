@@ -42,7 +42,7 @@ export interface JobSelection {
 /** The selected Jobs of one namespace, by name. */
 export class AwaitedJobs {
   readonly #jobs: Map<string, AwaitedJob> = new Map();
-  readonly #isSelected: (job: DeepReadonly<Job>) => boolean;
+  #isSelected: (job: DeepReadonly<Job>) => boolean;
   /** The UIDs of Jobs that existed before the command started. We follow them, but they don't count. */
   readonly #older: Set<string> = new Set();
   /**
@@ -73,16 +73,29 @@ export class AwaitedJobs {
    */
   commandHasEnded(existing: readonly DeepReadonly<Job>[]): void {
     this.#phase = "without command";
-    for (const job of existing) {
-      const { name, uid } = job.metadata;
-      this.#older.delete(uid);
-      if (this.#jobs.get(name)?.job?.metadata.uid === uid) continue;
-      this.#expected.set(name, uid);
-      this.#jobs.set(name, stateOf(job, undefined));
-    }
+    for (const job of existing) this.#include(job);
     for (const { name, outcome } of this.list()) {
       if (outcome === "deleted" || outcome === "lost") this.#jobs.delete(name);
     }
+  }
+
+  /**
+   * From now on, only the Jobs that were created during the command count, except for a CronJob's scheduled runs.
+   * `existing` has the selected Jobs from a live read, because the watch may be behind.
+   */
+  closeSelection(existing: readonly DeepReadonly<Job>[]): void {
+    this.#phase = "without command";
+    this.#isSelected = () => false;
+    for (const job of existing) if (!this.isOlderThanCommand(job)) this.#include(job);
+    for (const { name, job } of this.list()) if (job && isScheduledRun(job)) this.#jobs.delete(name);
+  }
+
+  #include(job: DeepReadonly<Job>): void {
+    const { name, uid } = job.metadata;
+    this.#older.delete(uid);
+    if (this.#jobs.get(name)?.job?.metadata.uid === uid) return;
+    this.#expected.set(name, uid);
+    this.#jobs.set(name, stateOf(job, undefined));
   }
 
   /** Takes the changes of the Jobs of one namespace. */

@@ -8,8 +8,8 @@ import { endsWithin, StalewatchError } from "../../../library/base/index.ts";
 import { shell } from "../../../cluster/findings/index.ts";
 import { errorText, EXIT } from "../../errors.ts";
 import { note } from "../../terminal.ts";
-import { AwaitedJobs } from "../awaited-jobs.ts";
-import { findJob } from "../find-job.ts";
+import { type AwaitedJob, AwaitedJobs } from "../awaited-jobs.ts";
+import { findJob, findJobs } from "../find-job.ts";
 import { withLogsOf } from "../logs.ts";
 import { LOOK_INTERVAL_MS, Observer } from "../observer.ts";
 import type { WaitContext, WaitRequest } from "../request.ts";
@@ -159,9 +159,10 @@ class CommandWait {
 
   /** Reports on a command that exited by itself. `explained` has the Jobs whose problem we already printed. */
   async #afterOwnEnd(child: Child, jobs: readonly JobState[], explained: readonly JobState[]): Promise<number> {
-    const { names } = this.#request;
+    const { names, selector } = this.#request;
     const code = await child.ended;
     if (code === EXIT.success && names.length > 0) return await this.#awaitNamedJobs(child, jobs);
+    if (code === EXIT.success && selector !== undefined) return await this.#awaitSelectedJobs(child, selector);
     const news = jobs.filter(({ name }) => !explained.some((state) => state.name === name));
     this.#report(await this.#suspectsIn(code === EXIT.success ? news.filter(isOwn) : news));
     this.#noteIfNone(jobs, child);
@@ -192,6 +193,14 @@ class CommandWait {
     for (const name of absent) terminal.err(errorText(this.#absentJobError(name, child, unseen.has(name)), false));
     const code = awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
     return code === EXIT.success && absent.length > 0 ? EXIT.failure : code;
+  }
+
+  /** Waits for the selected Jobs that the command created. It may have created none, which is how a user allows for an optional Job. */
+  async #awaitSelectedJobs(child: Child, labelSelector: string): Promise<number> {
+    this.#awaited.closeSelection(await findJobs({ labelSelector }, this.#request, this.#context));
+    const jobs = this.#awaited.list();
+    this.#noteIfNone(jobs, child);
+    return jobs.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
   }
 
   /** Whether kubectl has reported a Job that the watch has not shown. */
@@ -226,7 +235,7 @@ class CommandWait {
     report({ jobs, namespace, timeoutMs: reason === "timeout" ? timeoutMs : undefined }, this.#context.terminal);
   }
 
-  #noteIfNone(jobs: readonly JobState[], { name }: Child): void {
+  #noteIfNone(jobs: readonly AwaitedJob[], { name }: Child): void {
     if (jobs.length > 0) return;
     note(this.#context.terminal, `saw no new Job in namespace ${this.#request.namespace} while ${name} ran`);
   }

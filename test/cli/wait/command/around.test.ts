@@ -65,6 +65,7 @@ const instance = (name: string) => ({ labels: { "app.kubernetes.io/instance": na
 const owned = (kind: string) => ({
   ownerReferences: [{ apiVersion: "x/v1", kind, name: "o", uid: "o", controller: true }],
 });
+const cronJob = { apiVersion: "batch/v1", kind: "CronJob", name: "c", uid: "c", controller: true };
 const manualRun = { ...owned("CronJob"), annotations: { "cronjob.kubernetes.io/instantiate": "manual" } };
 
 const apply = (request: Partial<WaitRequest> = {}) => around("kubectl apply -f .", { names: ["a"], ...request });
@@ -346,6 +347,35 @@ describe("waiting around a command", () => {
       expect(await wait.after(20 * SECOND)).toBe("waiting");
       finish("a", "Failed");
       expect(await wait.after(20 * SECOND)).toBe(10);
+    });
+
+    it.each([
+      ["Complete", 0, 0],
+      ["Failed", 0, 10],
+      ["Failed", 5 * SECOND, 10],
+    ] as const)(
+      "continues until a Job that -l selects is %s, with a watch that is %i ms late",
+      async (result, lateMs, code) => {
+        const metadata = { labels: { team: "a" } };
+        addJob(cluster, "older", { metadata });
+        const wait = await apply({ names: [], selector: "team=a" });
+        if (lateMs) cluster.faults.delay(resources.jobs, lateMs);
+        addJob(cluster, "a", { metadata });
+        addJob(cluster, "scheduled", { metadata: { ...metadata, ownerReferences: [cronJob] } });
+        wait.child.exit(0);
+        expect(await wait.after(10 * SECOND)).toBe("waiting");
+        addJob(cluster, "later", { metadata });
+        finish("a", result);
+        expect(await wait.after(20 * SECOND)).toBe(code);
+      },
+    );
+
+    it("succeeds if the command creates no Job that -l selects", async () => {
+      const wait = await apply({ names: [], selector: "team=a" });
+      addJob(cluster, "other");
+      wait.child.exit(0);
+      expect(await wait.after(2 * SECOND)).toBe(0);
+      expect(wait.err()).toContain("saw no new Job");
     });
 
     it("ends at the timeout", async () => {
