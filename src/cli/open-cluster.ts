@@ -33,7 +33,11 @@ export async function openCluster(
 /** Loads the cluster that the flags select. Does not get its credentials yet. */
 export async function loadCommandCluster(settings: ClusterSettings, log: Log): Promise<ClusterWithClock> {
   const cluster = await loadClusterWithoutSecrets({ ...settings, overrides: settings, env: { log } });
-  return withClock((settings.verbosity ?? 0) >= REQUESTS_LEVEL ? withRequestLog(cluster, log) : cluster, systemClock);
+  return withClock(
+    (settings.verbosity ?? 0) >= REQUESTS_LEVEL ? withRequestLog(cluster, log) : cluster,
+    systemClock,
+    log,
+  );
 }
 
 /** Logs no headers and no bodies at any level, because they may contain tokens. */

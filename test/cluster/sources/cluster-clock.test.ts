@@ -1,27 +1,40 @@
 import { expect, test } from "vitest";
 import { readTime, withClock } from "../../../src/cluster/sources/index.ts";
-import { type Transport, VirtualClock } from "../../../src/library/base/index.ts";
+import { noopLog, type Transport, VirtualClock } from "../../../src/library/base/index.ts";
 
 const HOUR = 3_600_000;
 
 /** The virtual clock has the true time. `local` and `server` say how far the other two are off. */
 function rig(local: number) {
   const truth = new VirtualClock();
-  const off = { local, server: 0, status: 200 };
+  const off = { local, server: 0, status: 200, strays: 0 };
+  /** The ages of the Leases, by namespace. */
+  const leases: Record<string, readonly number[]> = {};
+  const seen = { lists: 0, warnings: [] as unknown[] };
   const transport: Transport = {
-    exchange: async () => ({
-      status: off.status,
-      headers: { date: new Date(truth.now() + off.server).toUTCString() },
-      body: (async function* () {})(),
-    }),
+    async exchange({ path }) {
+      const [, namespace] = /namespaces\/(.+)\/leases/.exec(path) ?? [];
+      if (namespace) seen.lists++;
+      const items = (leases[namespace ?? ""] ?? []).map((age) => ({
+        spec: { renewTime: new Date(truth.now() - age) },
+      }));
+      return {
+        status: off.status,
+        headers: { date: new Date(truth.now() + off.server + (namespace ? 0 : off.strays)).toUTCString() },
+        body: (async function* () {
+          yield Buffer.from(JSON.stringify({ items }));
+        })(),
+      };
+    },
     close: async () => {},
   };
   const cluster = withClock(
-    { transport },
+    { transport, namespace: "shop" },
     { now: () => truth.now() + off.local, monotonic: () => truth.monotonic(), setTimer: truth.setTimer.bind(truth) },
+    { ...noopLog, warn: (_, fields) => seen.warnings.push(fields) },
   );
   const error = () => Math.abs(cluster.clock.now() - truth.now());
-  return { truth, off, error, respond: () => readTime(cluster, new AbortController().signal) };
+  return { truth, off, leases, seen, error, respond: () => readTime(cluster, new AbortController().signal) };
 }
 
 test.each([-HOUR, 600_000, 10_000])("corrects a local clock that is off by %i ms", async (local) => {
@@ -71,4 +84,52 @@ test("doesn't take the time from a load balancer's error page", async () => {
   Object.assign(off, { server: HOUR, status: 502 });
   expect(await respond()).toBe(false);
   expect(error()).toBe(0);
+});
+
+test.each([
+  ["a proxy that is ahead", 0, 600_000, { "kube-system": [2_000] }],
+  ["a proxy that is behind", 0, -HOUR, { "kube-system": [2_000] }],
+  ["a proxy that is as far behind as an expired Lease", 0, -HOUR, { "kube-system": [HOUR, 2_000] }],
+  ["a proxy, in the user's own namespace", 0, 600_000, { shop: [2_000] }],
+  ["a local clock that is ahead", 600_000, 0, { "kube-system": [2_000] }],
+  ["a local clock that is as far behind as two expired Leases", -HOUR, 0, { "kube-system": [HOUR, HOUR, 2_000] }],
+])("lets a fresh Lease overrule %s, and asks only once", async (_, local, server, ages) => {
+  const { truth, off, leases, seen, error, respond } = rig(local);
+  off.server = server;
+  Object.assign(leases, ages);
+  await Promise.all([respond(), respond()].map((response) => response.then(() => expect(error()).toBeLessThan(1_000))));
+  await truth.advance(HOUR);
+  await respond();
+  expect(error()).toBeLessThan(1_000);
+  expect(seen).toEqual({ lists: "shop" in ages ? 2 : 1, warnings: [] });
+});
+
+test("uses the header without a fresh Lease, warns once, and looks again later", async () => {
+  const { truth, off, leases, seen, error, respond } = rig(0);
+  off.server = 600_000;
+  leases["kube-system"] = [HOUR];
+  await respond();
+  await respond();
+  expect(seen.lists).toBe(2);
+  await truth.advance(600_000);
+  await respond();
+  expect(error()).toBeGreaterThan(599_000);
+  expect(seen.warnings).toEqual([{ localClock: expect.stringMatching(/^60[01]s behind$/) as string }]);
+  leases["kube-system"] = [2_000];
+  await truth.advance(600_000);
+  await respond();
+  expect(error()).toBe(0);
+});
+
+test("doesn't go back in time for one old response, even without a Lease", async () => {
+  const { off, seen, error, respond } = rig(0);
+  off.strays = -HOUR;
+  await respond();
+  expect([error(), seen.warnings]).toEqual([0, []]);
+});
+
+test("lists no Leases for a difference of under a minute", async () => {
+  const { seen, respond } = rig(50_000);
+  await respond();
+  expect(seen).toEqual({ lists: 0, warnings: [] });
 });
