@@ -3,14 +3,14 @@ import { oneLine } from "../../library/base/index.ts";
 import { readBody } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 
-/** 50,000 findings are smaller. */
-export const MAX_RESPONSE_BYTES: number = 256 << 20;
+/** A command may run in the sidecar's container, and reading a response takes over three times its size. */
+export const MAX_RESPONSE_BYTES: number = 64 << 20;
 
 export interface QueryResponse {
   readonly url: URL;
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
-  /** Incomplete if `isTooLarge`. */
+  /** Empty if `isTooLarge`. */
   readonly text: string;
   readonly isTooLarge: boolean;
 }
@@ -24,7 +24,8 @@ export function getResponse(client: HttpClient, request: HttpGetRequest): Promis
     const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1).catch((error: unknown) => {
       throw request.signal?.aborted ? error : new CutResponse("the response was cut off", { cause: error });
     });
-    return { url: request.url, status, headers, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };
+    const isTooLarge = bytes.length > MAX_RESPONSE_BYTES;
+    return { url: request.url, status, headers, text: isTooLarge ? "" : bytes.toString(), isTooLarge };
   });
 }
 

@@ -10,8 +10,8 @@ import { runsIn, savedWorkload, workloadsIn } from "./saved-workloads.ts";
 
 const VERSION = 1;
 
-/** Far above the limits of what is saved. */
-export const MAX_STATE_BYTES: number = 256 << 20;
+/** Far above the limits of what is saved, and small enough to parse within the chart's memory limit. */
+export const MAX_STATE_BYTES: number = 32 << 20;
 
 /** What the sidecar has learned by watching, and can't read from the cluster again. */
 export interface SavedState {

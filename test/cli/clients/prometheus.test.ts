@@ -39,6 +39,11 @@ async function discoveryOf(options: Record<string, unknown>): Promise<() => Prom
 }
 
 describe("a request to Prometheus", () => {
+  it("refuses a response that wouldn't fit into the sidecar's container", async () => {
+    await using server = await LoopbackServer.start(denial(200, " ".repeat((64 << 20) + 1)));
+    expect((await tune(server.url)).text).toContain("returned more than 64 MiB");
+  });
+
   it.each([
     ["", "/api/v1/query?query="],
     ["/select/0/prometheus/", "/select/0/prometheus/api/v1/query?query="],

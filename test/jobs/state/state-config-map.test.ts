@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { gunzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
 import { RecordOfRuns } from "../../../src/cluster/objects/index.ts";
@@ -190,6 +190,13 @@ describe("the ConfigMap", () => {
     cluster.objects.patch(resources.configMaps, ref, { binaryData: null });
     await wait(10);
     expect(storedText()).toContain('"name":"migrate"');
+  });
+
+  it("refuses a state that unpacks to more than 32 MiB", async () => {
+    const packed = gzipSync(`{"version":1,"states":[]}${" ".repeat(32 << 20)}`).toString("base64");
+    cluster.objects.patch(resources.configMaps, ref, { binaryData: { [KEY]: packed } });
+    const pod = await start();
+    expect(pod.notes()).toEqual([expect.stringMatching(/^cannot read ConfigMap .* 33554432 bytes/)]);
   });
 
   it("keeps damaged data under another key", async () => {
