@@ -132,7 +132,7 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
-            }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            }}
           description: >-
             {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
             (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ if eq $value
@@ -170,22 +170,33 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} keeps restarting{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-            "%.16s" }} UTC){{ end }}
+            end }} keeps restarting
           description: >-
             {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
             (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}It has
             restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory
             leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
             $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+      # The workloads that want a pod and have none available, if kube-state-metrics is scraped.
+      - record: workload:stalewatch_internal_without_pods:replicas
+        expr: |-
+          label_join(label_join(
+            kube_deployment_spec_replicas > 0 and kube_deployment_status_replicas_available == 0
+            or kube_statefulset_replicas > 0 and kube_statefulset_status_replicas_ready == 0,
+            "program", "", "deployment", "statefulset"),
+            "program_id", "/", "namespace", "program")
       # Fires if an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to
       # zero or deleted. A pod that can't be scheduled has no address, and so no target. An operator isn't gone
-      # while its workload, its name or its target is still there. The alert ends after an hour, because the
-      # operator may have been removed on purpose.
+      # while its workload, its name or its target is still there. The operator may have been removed on purpose,
+      # so the alert ends after an hour, unless kube-state-metrics shows that its workload still wants a pod.
       - alert: StalewatchControllerGone
         expr: |-
           group by (cluster, namespace, job, program, program_id) (
-            last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
+            (
+              last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
+              or last_over_time(ALERTS{alertname="StalewatchControllerGone"}[1h])
+                and on (cluster, program_id) workload:stalewatch_internal_without_pods:replicas
+            )
             unless on (cluster, program_id) (instance:stalewatch_internal_program:info or instance:stalewatch_internal_expected:timestamp)
             unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
             unless on (cluster, namespace, job, instance, pod) up
@@ -197,14 +208,13 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} has disappeared{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-            "%.16s" }} UTC){{ end }}
+            end }} has disappeared
           description: >-
             {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
             (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}Prometheus no
             longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be
-            created and scheduled. This alert ends after an hour, even if the operator is still missing. Next: kubectl
-            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+            created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a
+            pod. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -257,8 +267,7 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working
           description: >-
             {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
             (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ $value }}
@@ -281,8 +290,7 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker
           description: >-
             One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
             controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart
@@ -325,8 +333,7 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program }}{{
-            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())" }} (as
-            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue
           description: >-
             {{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if printf `sum by
             (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
@@ -382,8 +389,7 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing
           description: >-
             {{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no
             effect until a retry succeeds. Next: Find the error in its log.
@@ -404,8 +410,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop{{
-            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop
           description: >-
             {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{ with printf `group by
             (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` (or
@@ -463,30 +468,29 @@ groups:
             instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
             $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
             "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of
-            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}
           description: >-
-            {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on
-            (cluster, namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q,
-            program=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason
-            = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the
-            controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting
-            for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}
-            Next: {{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{
-            else if eq $reason "unauthorized" }}It has no valid token. Check that its ServiceAccount exists, then
-            replace the pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD, or serve this
-            version again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the error in its log,
-            and fix that object.{{ else if eq $reason "conversion" }}Objects cannot be converted. Fix the type's
-            conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its
-            priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in
-            its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check
-            the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing.
-            Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ $type }} -A --watch
-            and change an object. If kubectl misses the change too, restart the API server instead.{{ else if eq $reason
-            "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if eq $reason "stopped" }}Its
-            informer has stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}Its first list
-            does not finish. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or
-            watches fail, fix that error. Otherwise restart the process.{{ end }}
+            {{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value |
+            humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller
+            sees changes minutes late, or never.{{ end }} Next: {{ $reason := "" }}{{ $type := "" }}{{ range printf
+            `topk(1, cache:stalewatch_internal_worst:rank and on (cluster, namespace, job, instance)
+            instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or $labels.cluster "")
+            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
+            .Labels.resource }}{{ end }}{{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to
+            its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token. Check that its
+            ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is not served.
+            Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot decode an
+            object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion" }}Objects cannot
+            be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status
+            429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its
+            requests fail. Find the error in its log, and check the API server.{{ else if eq $reason "unreachable" }}Its
+            requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its
+            watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl
+            get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
+            instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if
+            eq $reason "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq $reason
+            "listing" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ else
+            }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}
       # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
@@ -512,8 +516,7 @@ groups:
             instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
             $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }} of {{ range $i, $_ :=
             sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }}
-            and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
-            printf "%.16s" }} UTC){{ end }}
+            and more{{ end }}{{ end }}{{ end }}
           description: >-
             The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its
             CPU, its network and the API server.
@@ -538,8 +541,7 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            end }} cannot list or watch its resources
           description: >-
             {{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.
             Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
@@ -561,8 +563,7 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.program }}{{ with $labels.namespace }} in
-            {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
-            printf "%.16s" }} UTC){{ end }}
+            {{ . }}{{ end }} have lost events
           description: >-
             A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The
             cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API
@@ -634,8 +635,7 @@ groups:
             (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on (cluster, namespace, job, instance)
             instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}))` (or $labels.controller
             "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ with
-            .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            .Labels.resource }} of {{ . }}{{ end }}{{ end }}
           description: >-
             Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
             humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
@@ -677,15 +677,15 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads by {{ $labels.program }}{{ with $labels.namespace }} in
-            {{ . }}{{ end }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ . }}{{ end }} keep waiting for a stale cache
           description: >-
             A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
             writes. Its work is delayed. Next: Check its CPU, its network and the API server.
   - name: stalewatch.collectors
     rules:
-      # Fires if a collector in the sidecar or the TypeScript library keeps failing. That collector's gauges keep
-      # their last values, so the failure wouldn't be visible otherwise.
+      # Fires if a collector in the sidecar or the TypeScript library keeps failing, or the sidecar keeps failing
+      # to save its state. That collector's gauges keep their last values, and a lost state only shows after the
+      # next restart, so neither would be visible otherwise.
       - alert: StalewatchCollectorFailing
         expr: |-
           min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
@@ -695,8 +695,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch {{ with $labels.store }}cannot save its state to its
+            {{ . }}{{ else }}is exporting old values{{ end }}
           description: >-
-            A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the
-            process log for Collector failed.
+            {{ if $labels.store }}After a restart, it may forget open alerts and how long problems have lasted.{{ else
+            }}A collector is failing on every scrape, so some alerts can neither fire nor resolve.{{ end }} Next: Search
+            the process log for {{ if $labels.store }}Cannot save state{{ else }}Collector failed{{ end }}.

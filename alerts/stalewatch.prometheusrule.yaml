@@ -58,6 +58,22 @@ spec:
               or last_over_time(workqueue_adds_total{name="autoregister"}[5m])
                 unless ignoring (name) last_over_time(workqueue_adds_total{name="deployment"}[5m])
             )
+    - name: stalewatch.sidecar
+      rules:
+        # The clusters with a sidecar that is being scraped, and isn't still loading its saved state.
+        - record: cluster:stalewatch_internal_watched:group
+          expr: |-
+            group by (cluster) (
+              last_over_time(stalewatch_check_threshold_seconds[150s])
+              unless on (cluster, job, instance) last_over_time(stalewatch_state_loaded[150s]) == 0
+            )
+        # The clusters that have been without such a sidecar for less than a day. Rules select their own alerts in
+        # ALERTS to keep them firing meanwhile, with a value of -2. They do the same while a fault of the API server
+        # holds them back.
+        - record: cluster:stalewatch_internal_unwatched:group
+          expr: |-
+            last_over_time(cluster:stalewatch_internal_watched:group[1d])
+            unless on (cluster) cluster:stalewatch_internal_watched:group
     - name: stalewatch.apiserver
       rules:
         # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -103,8 +119,12 @@ spec:
         - alert: StalewatchApiServerStale
           expr: |-
             max by (cluster) (
-              stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} and on (cluster) resource:apiserver_stale_cache:group
-              or resource:apiserver_stale_cache:group
+              max by (cluster) (
+                stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} and on (cluster) resource:apiserver_stale_cache:group
+                or resource:apiserver_stale_cache:group
+              )
+              or -2 * ALERTS{alertname="StalewatchApiServerStale", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
             )
           for: 2m
           keep_firing_for: 6m
@@ -116,12 +136,12 @@ spec:
               `max_over_time(resource:apiserver_stale_cache:group{cluster=%q}[2m])` (or $labels.cluster "") | query }}
               of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource
               }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}{{ else if eq $i 8 }} and more{{ end
-              }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-              "%.16s" }} UTC){{ end }}
+              }}{{ end }}{{ end }}
             description: >-
-              {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All
-              controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch
-              explain StalewatchApiServerStale
+              {{ if ne $value -2.0 }}{{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late.
+              {{ end }}All controllers that watch these objects are affected, and restarting them does not help.{{ else
+              }}This can't be checked right now, so the alert stays open.{{ end }} Next: stalewatch explain
+              StalewatchApiServerStale
         # Since when the sidecar has been cut off, once StalewatchApiServerUnreachable has paged for it.
         - record: cluster:stalewatch_internal_cut_off:timestamp
           expr: |-
@@ -146,23 +166,31 @@ spec:
         - record: cluster:stalewatch_internal_api_fault:group
           expr: |-
             cluster:stalewatch_internal_outage:timestamp or cluster:stalewatch_internal_behind:group
+        # The clusters in which one of these faults has lasted for a day, after which it no longer keeps alerts
+        # firing.
+        - record: cluster:stalewatch_internal_day_long_fault:count
+          expr: |-
+            count_over_time((cluster:stalewatch_internal_cut_off:timestamp or cluster:stalewatch_internal_behind:group)[1d:5m]) >= 288
         # Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as
         # long as at least one sidecar replica gets responses.
         - alert: StalewatchApiServerUnreachable
           expr: |-
-            min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
+            max by (cluster) (
+              min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
+              or -2 * ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
+            )
           for: 5m
           keep_firing_for: 6m
           labels:
             severity: critical
           annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot reach the API server{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot reach the API server"
             description: >-
-              Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't
-              work and Jobs can't start. Alerts about Jobs, and about the controllers that it affects, wait until it
-              responds. Next: kubectl get --raw '/readyz?verbose'
+              {{ if ne $value -2.0 }}Requests have failed for {{ $value | humanizeDuration }}. If the API server is
+              down, controllers can't work and Jobs can't start. Alerts about Jobs, and about the controllers that it
+              affects, wait until it responds.{{ else }}This can't be checked right now, so the alert stays open.{{ end
+              }} Next: kubectl get --raw '/readyz?verbose'
     - name: stalewatch.jobs
       rules:
         # When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets
@@ -230,8 +258,12 @@ spec:
         # has the same problem.
         - alert: StalewatchJobStuck
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
-              owner:stalewatch_internal_alert_since:min{alert="StalewatchJobStuck", covered_by=""}
+            max by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+              time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+                owner:stalewatch_internal_alert_since:min{alert="StalewatchJobStuck", covered_by=""}
+              )
+              or -2 * ALERTS{alertname="StalewatchJobStuck", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
             )
           for: 2m
           keep_firing_for: 10m
@@ -250,10 +282,10 @@ spec:
               .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as
               of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{
               with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{
-              end }} is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              end }} is stuck: {{ $labels.check }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+              {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked
+              right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
               "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
               {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end
               }}
@@ -262,8 +294,12 @@ spec:
         # alert.
         - alert: StalewatchJobFailed
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
-              owner:stalewatch_internal_alert_since:min{alert="StalewatchJobFailed", covered_by=""}
+            max by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+              time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+                owner:stalewatch_internal_alert_since:min{alert="StalewatchJobFailed", covered_by=""}
+              )
+              or -2 * ALERTS{alertname="StalewatchJobFailed", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
             )
           for: 2m
           keep_firing_for: 10m
@@ -282,10 +318,10 @@ spec:
               .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as
               of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{
               with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{
-              end }} has failed: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              end }} has failed: {{ $labels.check }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+              {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked
+              right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
               "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
               {{ . }}{{ end }} --logs{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" .
               }}{{ end }}
@@ -293,8 +329,12 @@ spec:
         # causes that several owners share.
         - alert: StalewatchJobOwnerStuck
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
-              owner:stalewatch_internal_alert_since:min{alert="StalewatchJobOwnerStuck", covered_by=""}
+            max by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+              time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
+                owner:stalewatch_internal_alert_since:min{alert="StalewatchJobOwnerStuck", covered_by=""}
+              )
+              or -2 * ALERTS{alertname="StalewatchJobOwnerStuck", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
             )
           for: 2m
           keep_firing_for: 10m
@@ -313,10 +353,10 @@ spec:
               .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as
               of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{
               with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{
-              end }} is stuck: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              end }} is stuck: {{ $labels.check }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
+              {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked
+              right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
               "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.namespace }} -n
               {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end
               }}
@@ -324,17 +364,25 @@ spec:
         # a controller or a scheduler, the alert carries that component's program_id label.
         - alert: StalewatchJobsBlocked
           expr: |-
-            max without (program) (
-              cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
-              * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
-                2 + last_over_time(stalewatch_controller_status{status="ok", program_id!=""}[5m])
-                or label_replace(
-                  group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
-                  "program_id", "$1", "program", "(.+)")
-              ) ^ 0
-              or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+            max by (cluster, namespace, cause, severity, sidecar, program_id) (
+              max without (program) (
+                cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+                * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
+                  2 + last_over_time(stalewatch_controller_status{status="ok", program_id!=""}[5m])
+                  or label_replace(
+                    group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
+                    "program_id", "$1", "program", "(.+)")
+                ) ^ 0
+                or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+              )
+              unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
+              or -2 * ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
           for: 2m
           keep_firing_for: 10m
           labels:
@@ -347,11 +395,10 @@ spec:
               last_over_time(stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}[150s])` (or
               $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query) }}{{ with sortByLabel "owner_name"
               . | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{
-              .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{
-              range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
-              end }}
+              .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ with $labels.sidecar
+              {{ if ne $value -2.0 }}Affected Jobs and CronJobs: {{ $value }}. They won't alert individually.{{ else
+              }}This can't be checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar
               }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{
               with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{
               reReplaceAll ".+:" "" . }}{{ end }}
@@ -370,36 +417,48 @@ spec:
         # Stalewatch was installed, because the controller is still without a leader.
         - alert: StalewatchLeaderMissing
           expr: |-
-            (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
-            * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
-              2 + label_replace(
-                last_over_time(stalewatch_controller_lease_info[5m]),
-                "namespace", "$1", "namespace", "(.*)")
-              or label_replace(
-                group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
-                "program_id", "$1", "owner_name", "(.+)")
-            ) ^ 0
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+            max by (cluster, namespace, owner_name, severity, program_id) (
+              (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
+              * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
+                2 + label_replace(
+                  last_over_time(stalewatch_controller_lease_info[5m]),
+                  "namespace", "$1", "namespace", "(.*)")
+                or label_replace(
+                  group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
+                  "program_id", "$1", "owner_name", "(.+)")
+              ) ^ 0
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 2m
           keep_firing_for: 6m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no
-              leader{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
-              end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader
             description: >-
-              Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do anything until a replica
-              acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range printf `count(group by
-              (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q,
-              caused_by="stale-lock"}))` (or $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a
-              leader: {{ .Value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods
+              {{ if ne $value -2.0 }}Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do
+              anything until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{
+              range printf `count(group by (namespace, resource, name)
+              (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` (or $labels.cluster "") |
+              query }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end }}{{ else }}This
+              can't be checked right now, so the alert stays open.{{ end }} Next: kubectl -n {{ $labels.namespace }} get
+              pods
         # Fires if Jobs were stuck or had failed, or custom objects were failing, before Stalewatch was installed.
         # They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.
         - alert: StalewatchOldFindings
           expr: |-
-            count by (cluster, sidecar) (owner:stalewatch_internal_old:group)
+            max by (cluster, sidecar) (
+              count by (cluster, sidecar) (owner:stalewatch_internal_old:group)
+              or -2 * ALERTS{alertname="StalewatchOldFindings", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
+            )
           for: 5m
           keep_firing_for: 6m
           labels:
@@ -407,16 +466,17 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Workloads and types with problems from before Stalewatch was
-              installed: {{ $value }}{{ with printf `time() * owner:stalewatch_internal_old:group{cluster=%q}` (or
-              $labels.cluster "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i
-              }}, {{ end }}{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }}
-              and more{{ end }}{{ end }}){{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-              UTC){{ end }}{{ end }}
+              installed{{ if ne $value -2.0 }}: {{ $value }}{{ end }}{{ with printf `time() *
+              owner:stalewatch_internal_old:group{cluster=%q}` (or $labels.cluster "") | query }} ({{ range $i, $_ :=
+              sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ with .Labels.namespace }}{{ . }}/{{
+              end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}){{ with first . }} (as of
+              {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              They won't alert individually until they have recovered. For failing objects, replace jobs with
-              controllers in the following command. Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll
-              "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.sidecar }}
-              --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
+              {{ if ne $value -2.0 }}They won't alert individually until they have recovered. For failing objects,
+              replace jobs with controllers in the following command.{{ else }}This can't be checked right now, so the
+              alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec
+              deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch jobs{{ with $labels.sidecar }} --sidecar
+              http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
     - name: stalewatch.skips
       rules:
         # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -452,20 +512,29 @@ spec:
         # twice, recoveries of up to 5 minutes no longer reset the alert's timer.
         - alert: StalewatchCacheLagging
           expr: |-
-            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
-              or label_replace(
-                group by (cluster, target) (target:stalewatch_cache_lagging:max),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
-            and on (cluster, target) (
-              target:stalewatch_cache_lagging:max == 1
-              or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
-                and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+            max by (cluster, target, program_id) (
+              max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+              * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+                2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+                or label_replace(
+                  group by (cluster, target) (target:stalewatch_cache_lagging:max),
+                  "program_id", "$1", "target", "(.+)")
+              ) ^ 0
+              and on (cluster, target) (
+                target:stalewatch_cache_lagging:max == 1
+                or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+                  and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+              or -2 * ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+                  or last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
           for: 6m
           keep_firing_for: 6m
           labels:
@@ -476,11 +545,11 @@ spec:
               stale cache{{ with printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q,
               target=%q, state=~"lagging|stalled"}[5m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{
               range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{
-              else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value
-              | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}
             description: >-
-              Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers are acting on stale objects,
-              and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging
+              {{ if ne $value -2.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers are
+              acting on stale objects, and may create a Job twice.{{ else }}This can't be checked right now, so the
+              alert stays open.{{ end }} Next: stalewatch explain StalewatchCacheLagging
         # A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause.
         - record: target:stalewatch_high_lag_seconds:max
           expr: |-
@@ -506,31 +575,40 @@ spec:
         # Its value is the lag, or -1 after a restore.
         - alert: StalewatchCacheStalled
           expr: |-
-            max by (cluster, target) (
-              target:stalewatch_high_lag_seconds:max
-              or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
-                stalewatch_cache_state{state="stalled"}
-                or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              ) == 1
-              or -((
-                stalewatch_cache_state{target!="self", state="rewind"}
-                or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              ) == 1)
-            )
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
-              or label_replace(
-                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
-            unless on (cluster) (
-              stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
-              and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
-              unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
+            max by (cluster, target, program_id) (
+              max by (cluster, target) (
+                target:stalewatch_high_lag_seconds:max
+                or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
+                  stalewatch_cache_state{state="stalled"}
+                  or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
+                    unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+                ) == 1
+                or -((
+                  stalewatch_cache_state{target!="self", state="rewind"}
+                  or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
+                    unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+                ) == 1)
+              )
+              * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+                2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+                or label_replace(
+                  group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                  "program_id", "$1", "target", "(.+)")
+              ) ^ 0
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+              unless on (cluster) (
+                stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
+                and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
+                unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
+              )
+              or -2 * ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+                  or last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 1m
           keep_firing_for: 6m
@@ -541,29 +619,38 @@ spec:
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ reReplaceAll "^self$" "Stalewatch" $labels.target }} has a
               stalled cache{{ with printf `cache:stalewatch_stalled:group{cluster=%q, target=%q}` (or $labels.cluster
               "") $labels.target | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i
-              }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}
             description: >-
-              It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least
-              {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers will act on stale
-              objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled
+              {{ if ne $value -2.0 }}It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all
+              changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers
+              will act on stale objects, usually until they are restarted.{{ else }}This can't be checked right now, so
+              the alert stays open.{{ end }} Next: stalewatch explain StalewatchCacheStalled
         # Fires if a cache cannot complete its first list. StalewatchWatchFailing covers the sidecar's own caches
         # instead.
         - alert: StalewatchCacheNeverSynced
           expr: |-
-            group by (cluster, target) ((
-              stalewatch_cache_state{target!="self", state="never_synced"}
-              or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
-                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-            ) == 1)
-            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-              2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
-              or label_replace(
-                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-                "program_id", "$1", "target", "(.+)")
-            ) ^ 0
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+            max by (cluster, target, program_id) (
+              group by (cluster, target) ((
+                stalewatch_cache_state{target!="self", state="never_synced"}
+                or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1)
+              * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+                2 + last_over_time(stalewatch_target_program_info{program_id!=""}[5m])
+                or label_replace(
+                  group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                  "program_id", "$1", "target", "(.+)")
+              ) ^ 0
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+              or -2 * ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+                  or last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 5m
           keep_firing_for: 6m
           labels:
@@ -574,9 +661,10 @@ spec:
               `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q,
               state=~"never_synced"}[2m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_ :=
               sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
-              }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
+              }} and more{{ end }}{{ end }}{{ end }}
+            description: >-
+              {{ if ne $value -2.0 }}Controllers that need the cache do nothing, often without an error.{{ else }}This
+              can't be checked right now, so the alert stays open.{{ end }} Next: stalewatch doctor
     - name: stalewatch.answers
       rules:
         # Since when each controller has not answered, unless that is the effect of another finding.
@@ -599,31 +687,39 @@ spec:
         # alert per program, at the highest severity among its controllers.
         - alert: StalewatchControllerNotAnswering
           expr: |-
-            time() - min by (cluster, program, program_id, severity) (
-              controller:stalewatch_no_answer_since:min{severity="critical"}
-              or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
+            max by (cluster, program, program_id, severity) (
+              time() - min by (cluster, program, program_id, severity) (
+                controller:stalewatch_no_answer_since:min{severity="critical"}
+                or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
           for: 1m
           keep_firing_for: 6m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not doing its work{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not doing its work"
             description: >-
-              {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-              check="no-answer"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
-              sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
-              .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value
-              | humanizeDuration }} or more. Next: {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q}
-              and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or
-              $labels.cluster "") (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch
-              controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}
-              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match
-              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
+              {{ if ne $value -2.0 }}{{ with printf `group by (controller, message)
+              (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` (or $labels.cluster "")
+              (or $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i
+              }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end
+              }}. {{ end }}This has lasted for {{ $value | humanizeDuration }} or more.{{ else }}This can't be checked
+              right now, so the alert stays open.{{ end }} Next: {{ range printf `topk(1,
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "")
+              (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
+              deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
+              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar {{
+              .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
+              $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
     - name: stalewatch.objects
       rules:
         # Fires if custom objects have been failing for an hour, according to their status. There is one alert per
@@ -631,17 +727,21 @@ spec:
         # fires instead.
         - alert: StalewatchObjectsFailing
           expr: |-
-            time() - (
             max by (cluster, namespace, resource, object_kind, owners, severity, sidecar) (
-              label_replace(
-                (
-                  stalewatch_object_alert_since_timestamp_seconds
-                  or last_over_time(stalewatch_object_alert_since_timestamp_seconds[150s])
-                    unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-                ),
-                "namespace", "$1", "namespace", "(.*)")
-            )
-            >= on (cluster) group_left () cluster:stalewatch_installed:timestamp
+              time() - (
+              max by (cluster, namespace, resource, object_kind, owners, severity, sidecar) (
+                label_replace(
+                  (
+                    stalewatch_object_alert_since_timestamp_seconds
+                    or last_over_time(stalewatch_object_alert_since_timestamp_seconds[150s])
+                      unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+                  ),
+                  "namespace", "$1", "namespace", "(.*)")
+              )
+              >= on (cluster) group_left () cluster:stalewatch_installed:timestamp
+              )
+              or -2 * ALERTS{alertname="StalewatchObjectsFailing", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
             )
           for: 2m
           keep_firing_for: 6m
@@ -653,13 +753,13 @@ spec:
               $labels.namespace }} in {{ . }}{{ end }}{{ with printf `time() * stalewatch_object_alert_info{cluster=%q,
               namespace=~%q, resource=%q, owners=%q}` (or $labels.cluster "") (or $labels.namespace ".*") (or
               $labels.resource "") (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
-              .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }}
-              (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              The newest of them began to fail {{ $value | humanizeDuration }} ago. Next: {{ with $labels.sidecar
-              }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch
-              controllers {{ $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar
-              }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
+              {{ if ne $value -2.0 }}The newest of them began to fail {{ $value | humanizeDuration }} ago.{{ else }}This
+              can't be checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n
+              {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch controllers {{
+              $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar
+              http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
     - name: stalewatch.availability
       rules:
         # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
@@ -729,13 +829,18 @@ spec:
         - alert: StalewatchControllerDown
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
-              last_over_time(instance:stalewatch_internal_health:score[150s])
-                and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
-              or 0 * instance:stalewatch_internal_expected:timestamp
-            ) < 3
-            unless on (cluster, program_id) (
-              instance:stalewatch_internal_known:timestamp
-              > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180)
+              max by (cluster, namespace, job, program, program_id) (
+                last_over_time(instance:stalewatch_internal_health:score[150s])
+                  and on (cluster, job, program_id, program) instance:stalewatch_internal_expected:timestamp
+                or 0 * instance:stalewatch_internal_expected:timestamp
+              ) < 3
+              unless on (cluster, program_id) (
+                instance:stalewatch_internal_known:timestamp
+                > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180)
+              )
+              or -2 * ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 10m
           keep_firing_for: 6m
@@ -745,16 +850,16 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
               }}{{ end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is
-              down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-              UTC){{ end }}
+              down{{ end }}
             description: >-
-              {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
-              check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}.
-              {{ end }}{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if
-              eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape
-              any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its
-              objects have no effect until a replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{
-              . }}{{ else }}-A{{ end }}
+              {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
+              program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
+              .Labels.message }}. {{ end }}{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD
+              --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else
+              }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows
+              why.{{ end }} Changes to its objects have no effect until a replica recovers.{{ else }}This can't be
+              checked right now, so the alert stays open.{{ end }} Next: kubectl get pods {{ with $labels.namespace }}-n
+              {{ . }}{{ else }}-A{{ end }}
         # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
         # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
         # It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the
@@ -785,28 +890,44 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} keeps restarting{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}
+              }}{{ end }} keeps restarting
             description: >-
               {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
               check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}.
               {{ end }}It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common
               causes are a memory leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get
               pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+        # The workloads that want a pod and have none available, if kube-state-metrics is scraped.
+        - record: workload:stalewatch_internal_without_pods:replicas
+          expr: |-
+            label_join(label_join(
+              kube_deployment_spec_replicas > 0 and kube_deployment_status_replicas_available == 0
+              or kube_statefulset_replicas > 0 and kube_statefulset_status_replicas_ready == 0,
+              "program", "", "deployment", "statefulset"),
+              "program_id", "/", "namespace", "program")
         # Fires if an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to
         # zero or deleted. A pod that can't be scheduled has no address, and so no target. An operator isn't gone
-        # while its workload, its name or its target is still there. The alert ends after an hour, because the
-        # operator may have been removed on purpose.
+        # while its workload, its name or its target is still there. The operator may have been removed on purpose,
+        # so the alert ends after an hour, unless kube-state-metrics shows that its workload still wants a pod.
         - alert: StalewatchControllerGone
           expr: |-
-            group by (cluster, namespace, job, program, program_id) (
-              last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
-              unless on (cluster, program_id) (instance:stalewatch_internal_program:info or instance:stalewatch_internal_expected:timestamp)
-              unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
-              unless on (cluster, namespace, job, instance, pod) up
+            max by (cluster, namespace, job, program, program_id) (
+              group by (cluster, namespace, job, program, program_id) (
+                (
+                  last_over_time(instance:stalewatch_internal_expected:timestamp[1h])
+                  or last_over_time(ALERTS{alertname="StalewatchControllerGone"}[1h])
+                    and on (cluster, program_id) workload:stalewatch_internal_without_pods:replicas
+                )
+                unless on (cluster, program_id) (instance:stalewatch_internal_program:info or instance:stalewatch_internal_expected:timestamp)
+                unless on (cluster, namespace, program) instance:stalewatch_internal_program:info
+                unless on (cluster, namespace, job, instance, pod) up
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+              unless on (cluster, program_id) last_over_time(stalewatch_controller_removed_info[1h])
+              or -2 * ALERTS{alertname="StalewatchControllerGone", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
-            unless on (cluster, program_id) last_over_time(stalewatch_controller_removed_info[1h])
           for: 10m
           keep_firing_for: 6m
           labels:
@@ -814,14 +935,14 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} has disappeared{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}
+              }}{{ end }} has disappeared
             description: >-
-              {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
-              check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}.
-              {{ end }}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not,
-              check whether its pod can be created and scheduled. This alert ends after an hour, even if the operator is
-              still missing. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+              {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
+              program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
+              .Labels.message }}. {{ end }}Prometheus no longer finds it. It may have been removed or scaled to zero on
+              purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless
+              kube-state-metrics shows that it still wants a pod.{{ else }}This can't be checked right now, so the alert
+              stays open.{{ end }} Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
     - name: stalewatch.controllers
       rules:
         # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -864,9 +985,14 @@ spec:
         # minutes after the last reconcile.
         - alert: StalewatchControllerStopped
           expr: |-
-            sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
-            and on (cluster, job, program, program_id, controller) controller:stalewatch_internal_idle:max
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+            max by (cluster, namespace, job, program, program_id, controller) (
+              sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
+              and on (cluster, job, program, program_id, controller) controller:stalewatch_internal_idle:max
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 10m
           keep_firing_for: 6m
           labels:
@@ -875,23 +1001,28 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
               $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working
             description: >-
-              {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
-              check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}.
-              {{ end }}{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on
-              any changes. Next: Read its log. If it is crashing or can't start its workers, fix that error. Otherwise
+              {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
+              program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
+              .Labels.message }}. {{ end }}{{ $value }} objects are waiting, and no reconciles are finishing. The
+              controller isn't acting on any changes.{{ else }}This can't be checked right now, so the alert stays
+              open.{{ end }} Next: Read its log. If it is crashing or can't start its workers, fix that error. Otherwise
               save the log, and restart the process.
         # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
         # the reconcile began.
         - alert: StalewatchWorkerHung
           expr: |-
             max by (cluster, namespace, job, program, program_id, controller) (
-              label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            ) > 900
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              max by (cluster, namespace, job, program, program_id, controller) (
+                label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              ) > 900
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 10m
           keep_firing_for: 6m
           labels:
@@ -900,12 +1031,12 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
               $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker
             description: >-
-              One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
-              controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart
-              the process.
+              {{ if ne $value -2.0 }}One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object
+              have no effect, and the controller stops once all workers are stuck.{{ else }}This can't be checked right
+              now, so the alert stays open.{{ end }} Next: Find the unfinished reconcile in its log, then restart the
+              process.
         # How fast objects arrive in a queue compared with how fast they finish, if that's over 0.6 and the workers
         # are over 80% busy. A start, a resync or a bulk change adds its objects only once. client-go doesn't export
         # its number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
@@ -932,12 +1063,17 @@ spec:
         - alert: StalewatchQueueNotDraining
           expr: |-
             max by (cluster, namespace, job, program, program_id, controller) (
-              queue:stalewatch_internal_depth:sum > 20 / 10
-                and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)
-              or last_over_time(controller:stalewatch_internal_deep:sum[4m])
-                and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60
+              max by (cluster, namespace, job, program, program_id, controller) (
+                queue:stalewatch_internal_depth:sum > 20 / 10
+                  and on (cluster, namespace, job, instance, name) (queue:stalewatch_internal_fill:ratio and max_over_time(queue:stalewatch_internal_fill:ratio[2m]) > 0.8)
+                or last_over_time(controller:stalewatch_internal_deep:sum[4m])
+                  and count_over_time(controller:stalewatch_internal_deep:sum[2h:1m]) > 60
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
           for: 8m
           keep_firing_for: 6m
           labels:
@@ -945,16 +1081,17 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program
-              }}{{ with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              }}{{ with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue
             description: >-
-              {{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if printf `sum by
-              (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
-              by (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
-              namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
-              (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
-              throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or
-              slow requests.{{ end }} Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.
+              {{ if ne $value -2.0 }}{{ $value }} objects are waiting. The workers can't catch up, so changes are late.
+              {{ if printf `sum by (cluster, namespace, job, instance)
+              (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum by (cluster, namespace, job,
+              instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster, namespace, job, instance)
+              instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
+              (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its client's
+              rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}{{ else
+              }}This can't be checked right now, so the alert stays open.{{ end }} Next: Run stalewatch tune
+              --prometheus URL, port-forwarding if needed.
         # The reconciles of each process and controller, by result. A library's counter comes first, because it
         # tells terminal errors apart.
         - record: result:stalewatch_internal_done:sum15m
@@ -977,26 +1114,31 @@ spec:
         # apart, so the second condition looks back an extra 4 minutes.
         - alert: StalewatchReconcileErrors
           expr: |-
-            (
-              (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
-                result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
-                  max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
-                or result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
-                  max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
-                or result:stalewatch_internal_done:sum15m{result=~".*error"},
-                0
-              ) unless on (cluster, namespace, job, instance, controller) (
-                controller:stalewatch_internal_failing:bool == 0
-                and resets(controller:stalewatch_internal_failing:bool[75m]) == 1
-                and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
-              )) > 5)
-              / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:sum15m) > 0.1
-              or group by (cluster, namespace, job, program, program_id, controller)
-                (max_over_time(result:stalewatch_internal_done:sum15m{result=~".*error"}[4m]))
-              unless on (cluster, job, program, program_id, controller)
-                result:stalewatch_internal_done:sum15m{result!~".*error"}
+            max by (cluster, namespace, job, program, program_id, controller) (
+              (
+                (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
+                  result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
+                    max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
+                  or result:stalewatch_internal_done:sum15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
+                    max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
+                  or result:stalewatch_internal_done:sum15m{result=~".*error"},
+                  0
+                ) unless on (cluster, namespace, job, instance, controller) (
+                  controller:stalewatch_internal_failing:bool == 0
+                  and resets(controller:stalewatch_internal_failing:bool[75m]) == 1
+                  and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
+                )) > 5)
+                / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:sum15m) > 0.1
+                or group by (cluster, namespace, job, program, program_id, controller)
+                  (max_over_time(result:stalewatch_internal_done:sum15m{result=~".*error"}[4m]))
+                unless on (cluster, job, program, program_id, controller)
+                  result:stalewatch_internal_done:sum15m{result!~".*error"}
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
           for: 22m
           keep_firing_for: 6m
           labels:
@@ -1005,11 +1147,11 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
               $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing
             description: >-
-              {{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no
-              effect until a retry succeeds. Next: Find the error in its log.
+              {{ if ne $value -2.0 }}{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the
+              affected objects have no effect until a retry succeeds.{{ else }}This can't be checked right now, so the
+              alert stays open.{{ end }} Next: Find the error in its log.
     - name: stalewatch.write-loops
       rules:
         # Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an
@@ -1018,33 +1160,36 @@ spec:
         - alert: StalewatchWriteLoop
           expr: |-
             max by (cluster, namespace, job, program, program_id, controller) (
-              last_over_time(stalewatch_write_loop_objects[5m])
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            ) > 0
-            or time() - program:stalewatch_internal_looping_since:min
+              max by (cluster, namespace, job, program, program_id, controller) (
+                last_over_time(stalewatch_write_loop_objects[5m])
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              ) > 0
+              or time() - program:stalewatch_internal_looping_since:min
+              or -2 * ALERTS{alertname="StalewatchWriteLoop", alertstate="firing", controller=""}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
+            )
           for: 2m
           keep_firing_for: 6m
           labels:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write
-              loop{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
-              }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop
             description: >-
-              {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{ with printf `group by
-              (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})`
-              (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" .
-              }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8
-              }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each
-              write adds load on etcd and on every watcher. Next: {{ with $labels.controller }}Search its log for "write
-              loop".{{ else }}{{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "")
-              (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
-              deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
-              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar {{
-              .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-              $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
+              {{ if ne $value -2.0 }}{{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else
+              }}{{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q,
+              program=%q, check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i,
+              $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
+              .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
+              humanizeDuration }} ago.{{ end }} Each write adds load on etcd and on every watcher.{{ else }}This can't
+              be checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.controller }}Search its log
+              for "write loop".{{ else }}{{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job,
+              instance) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or
+              $labels.cluster "") (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{
+              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch
+              controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match
+              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
     - name: stalewatch.watches
       rules:
         # The caches that the text of the next alert can name, with their latest reason. If these were labels of the
@@ -1063,30 +1208,38 @@ spec:
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
-              (
+              max by (cluster, namespace, job, program, program_id) (
                 (
-                  last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
-                  or (stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1 or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1 and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s]))
-                ) unless on (cluster, namespace, job, instance, resource) (
-                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
-                  unless on (cluster, namespace, job, instance, resource) (
-                    (min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1 or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1)
-                    and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
+                  (
+                    last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
+                    or (stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1 or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1 and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s]))
+                  ) unless on (cluster, namespace, job, instance, resource) (
+                    last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
+                    unless on (cluster, namespace, job, instance, resource) (
+                      (min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1 or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1)
+                      and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
+                    )
                   )
                 )
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-            )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
-            unless on (cluster, program_id) (
-              instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
-              unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
-                stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
-            )
-            unless on (cluster) (
-              stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
-              and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
-              unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+              unless on (cluster, program_id) (
+                instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
+                  stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
+              )
+              unless on (cluster) (
+                stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
+                and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
+                unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
+              )
+              or -2 * ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+                  or last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 1m
           keep_firing_for: 6m
@@ -1099,45 +1252,50 @@ spec:
               job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
               $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
               "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }}
-              of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range
-              query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}
             description: >-
-              {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on
-              (cluster, namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q,
-              program=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{
-              $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the
-              controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is
-              waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{
-              end }} Next: {{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to its
-              ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token. Check that its ServiceAccount
-              exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD,
-              or serve this version again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the
-              error in its log, and fix that object.{{ else if eq $reason "conversion" }}Objects cannot be converted.
-              Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise
-              the limit of its priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail.
-              Find the error in its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get
-              no response. Check the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches
-              deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{
-              $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
-              instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore. Restart the process.{{ else
-              if eq $reason "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq
-              $reason "listing" }}Its first list does not finish. Check the number of objects, its CPU and the API
-              server.{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{
-              end }}
+              {{ if ne $value -2.0 }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for
+              {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else
+              }}The controller sees changes minutes late, or never.{{ end }}{{ else }}This can't be checked right now,
+              so the alert stays open.{{ end }} Next: {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1,
+              cache:stalewatch_internal_worst:rank and on (cluster, namespace, job, instance)
+              instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or $labels.cluster "")
+              (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
+              .Labels.resource }}{{ end }}{{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to
+              its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token. Check that its
+              ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is not served.
+              Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot decode an
+              object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion" }}Objects cannot
+              be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its requests get
+              status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason "server_error"
+              }}Its requests fail. Find the error in its log, and check the API server.{{ else if eq $reason
+              "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq
+              $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To
+              find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too,
+              restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore.
+              Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and restart
+              the process.{{ else if eq $reason "listing" }}Its first list does not finish. Check the number of objects,
+              its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise
+              restart the process.{{ end }}
         # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
         # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
         - alert: StalewatchWatchLagging
           expr: |-
-            group by (cluster, namespace, job, program, program_id) (
-              (
-                max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
-                  last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
-                  unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+            max by (cluster, namespace, job, program, program_id) (
+              group by (cluster, namespace, job, program, program_id) (
+                (
+                  max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
+                    last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
+                    unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+                  )
                 )
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchWatchLagging", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
           for: 7m
           keep_firing_for: 6m
           labels:
@@ -1150,11 +1308,11 @@ spec:
               instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
               $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }} of {{ range $i, $_ :=
               sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
-              }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              }} and more{{ end }}{{ end }}{{ end }}
             description: >-
-              The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its
-              CPU, its network and the API server.
+              {{ if ne $value -2.0 }}The controller is waiting for changes, or acting on stale objects. Its log has the
+              reason.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next: Check its CPU,
+              its network and the API server.
         # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
         # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
         # it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has
@@ -1162,15 +1320,23 @@ spec:
         - alert: StalewatchWatchFailing
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
-              ((
-                sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
-                or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
-              ) unless on (cluster, namespace, job, instance, resource)
-                (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) > 0.1))
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              max by (cluster, namespace, job, program, program_id) (
+                ((
+                  sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+                  or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+                ) unless on (cluster, namespace, job, instance, resource)
+                  (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) > 0.1))
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              )
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
+              or -2 * ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                  or last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
-            unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
           for: 15m
           keep_firing_for: 6m
           labels:
@@ -1178,23 +1344,28 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              }}{{ end }} cannot list or watch its resources
             description: >-
-              {{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or
-              empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
+              {{ if ne $value -2.0 }}{{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The
+              cache is stale or empty.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next:
+              Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
         # Fires if a recent relist found changes that a healthy-looking watch had missed. Only relists that verify
         # the cache count, because all other relists happen after a known gap in the watch.
         - alert: StalewatchEventsLost
           expr: |-
-            sum by (cluster, namespace, job, program, program_id) (
-              max by (cluster, namespace, job, instance, group, version, resource, change) (
-                increase(stalewatch_missed_watch_events_total[15m]) > 0
-                and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+            max by (cluster, namespace, job, program, program_id) (
+              sum by (cluster, namespace, job, program, program_id) (
+                max by (cluster, namespace, job, instance, group, version, resource, change) (
+                  increase(stalewatch_missed_watch_events_total[15m]) > 0
+                  and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+                )
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+              or -2 * ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
           for: 1m
           keep_firing_for: 6m
           labels:
@@ -1202,11 +1373,11 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.program }}{{ with $labels.namespace }}
-              in {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              in {{ . }}{{ end }} have lost events
             description: >-
-              A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The
-              cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API
+              {{ if ne $value -2.0 }}A relist found changes that an open watch had not delivered ({{ $value | printf
+              "%.0f" }} in total). The cache is correct again. Other controllers may have lost events too, without
+              noticing.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next: Check the API
               server and any proxy in front of it.
     - name: stalewatch.waits
       rules:
@@ -1236,26 +1407,31 @@ spec:
         # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
         - alert: StalewatchStaleSkips
           expr: |-
-            round(max by (cluster, namespace, job, program, program_id, controller) (
-              (controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller) (
-                increase(stale_sync_skips_total[5m]) > 0
-                and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
-              ))
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-              or (
-                controller:stalewatch_internal_skipped:ratio3m > 0.55
-                  and controller:stalewatch_internal_skipped:ratio15m
-                or controller:stalewatch_internal_skipped:ratio15m > 0.55
-                  and controller:stalewatch_internal_skipped:ratio15m offset 14m > 0.55
-                  unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
-              )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
-                unless on (cluster, program_id) (
-                  cache:stalewatch_internal_fresh:max5m == 1
-                  unless on (cluster, program_id) (cache:stalewatch_internal_fresh:max5m == 0 and on (cluster, resource) controller:stale_sync_skips:total)
+            max by (cluster, namespace, job, program, program_id, controller) (
+              round(max by (cluster, namespace, job, program, program_id, controller) (
+                (controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller) (
+                  increase(stale_sync_skips_total[5m]) > 0
+                  and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+                ))
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+                or (
+                  controller:stalewatch_internal_skipped:ratio3m > 0.55
+                    and controller:stalewatch_internal_skipped:ratio15m
+                  or controller:stalewatch_internal_skipped:ratio15m > 0.55
+                    and controller:stalewatch_internal_skipped:ratio15m offset 14m > 0.55
+                    unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
                 )
-            ), 0.01)
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+                  unless on (cluster, program_id) (
+                    cache:stalewatch_internal_fresh:max5m == 1
+                    unless on (cluster, program_id) (cache:stalewatch_internal_fresh:max5m == 0 and on (cluster, resource) controller:stale_sync_skips:total)
+                  )
+              ), 0.01)
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+              or -2 * ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 6m
           keep_firing_for: 6m
           labels:
@@ -1267,12 +1443,12 @@ spec:
               (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on (cluster, namespace, job,
               instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}))` (or
               $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query
-              }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{
-              .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}
             description: >-
-              Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
-              humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
-              Next: Check its CPU, its network and the API server.
+              {{ if ne $value -2.0 }}Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{
+              if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them,
+              so its work is delayed.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next:
+              Check its CPU, its network and the API server.
         # How long controller-runtime's reads wait for the cache on average, if they have waited for over 30 s in
         # the last 4 minutes. With a native histogram, it is the median.
         - record: instance:stalewatch_internal_read_wait:mean4m
@@ -1295,15 +1471,20 @@ spec:
         - alert: StalewatchStaleReads
           expr: |-
             max by (cluster, namespace, job, program, program_id) (
-              (
-                instance:stalewatch_internal_read_wait:mean4m > 0.25
-                or instance:stalewatch_internal_read_wait:mean15m > 0.25
-                  and instance:stalewatch_internal_read_wait:mean15m offset 9m > 0.25
-                  unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
+              max by (cluster, namespace, job, program, program_id) (
+                (
+                  instance:stalewatch_internal_read_wait:mean4m > 0.25
+                  or instance:stalewatch_internal_read_wait:mean15m > 0.25
+                    and instance:stalewatch_internal_read_wait:mean15m offset 9m > 0.25
+                    unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
+                )
+                  * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
               )
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+              or -2 * ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
           for: 7m
           keep_firing_for: 6m
           labels:
@@ -1311,11 +1492,11 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads by {{ $labels.program }}{{ with $labels.namespace }} in
-              {{ . }}{{ end }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ . }}{{ end }} keep waiting for a stale cache
             description: >-
-              A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
-              writes. Its work is delayed. Next: Check its CPU, its network and the API server.
+              {{ if ne $value -2.0 }}A read waits {{ $value | humanizeDuration }} on average until the cache contains
+              the program's latest writes. Its work is delayed.{{ else }}This can't be checked right now, so the alert
+              stays open.{{ end }} Next: Check its CPU, its network and the API server.
     - name: stalewatch.self
       rules:
         # Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. The rule doesn't use `up`,
@@ -1330,64 +1511,96 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped"
             description: >-
               You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those
-              that are firing will resolve even if their problems remain. Next: kubectl get pods -A -l
+              that are already firing stay open for up to a day. Next: kubectl get pods -A -l
               app.kubernetes.io/name=stalewatch
         # Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the rule keeps using the last
         # value until StalewatchDown fires.
         - alert: StalewatchTargetDown
           expr: |-
-            (
-              max by (cluster, target) (stalewatch_target_up)
-              or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
-            ) == 0
-            unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+            max by (cluster, target) (
+              (
+                max by (cluster, target) (stalewatch_target_up)
+                or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+              ) == 0
+              unless on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+              or -2 * ALERTS{alertname="StalewatchTargetDown", alertstate="firing"}
+                and on (cluster) (
+                  last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 15m
           keep_firing_for: 6m
           labels:
             severity: warning
           annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}"
             description: >-
-              You won't get alerts about this target's stale caches until the scrape works again. Next: stalewatch
+              {{ if ne $value -2.0 }}You won't get alerts about this target's stale caches until the scrape works
+              again.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next: stalewatch
               explain StalewatchTargetDown
         # Fires if there are more findings or CronJobs than `--max-series`. The `for` duration is shorter than the
         # query window, because the counter only increases once per dropped finding.
         - alert: StalewatchSeriesDropped
           expr: |-
-            sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
+            max by (cluster) (
+              sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
+              or -2 * ALERTS{alertname="StalewatchSeriesDropped", alertstate="firing"}
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
+            )
           for: 5m
           keep_firing_for: 6m
           labels:
             severity: warning
           annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is leaving objects out of its metrics{{ range
-              query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is leaving objects out of its metrics"
             description: >-
-              Stalewatch has reached the limit of --max-series. You won't get alerts about the objects that it leaves
-              out. Next: stalewatch jobs
+              {{ if ne $value -2.0 }}Stalewatch has reached the limit of --max-series. You won't get alerts about the
+              objects that it leaves out.{{ else }}This can't be checked right now, so the alert stays open.{{ end }}
+              Next: stalewatch jobs
     - name: stalewatch.collectors
       rules:
-        # Fires if a collector in the sidecar or the TypeScript library keeps failing. That collector's gauges keep
-        # their last values, so the failure wouldn't be visible otherwise.
+        # The stores in which saving the sidecar's state keeps failing. The sidecar retries at least once a minute,
+        # except that it only tries a forbidden or missing ConfigMap every 10 minutes.
+        - record: store:stalewatch_internal_failed_saves:count
+          expr: |-
+            sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m])) > 10
+              and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[3m])) > 0
+            or sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m])) > 0
+              and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m] offset 15m)) > 0
+              and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m] offset 30m)) > 0
+        # Fires if a collector in the sidecar or the TypeScript library keeps failing, or the sidecar keeps failing
+        # to save its state. That collector's gauges keep their last values, and a lost state only shows after the
+        # next restart, so neither would be visible otherwise.
         - alert: StalewatchCollectorFailing
           expr: |-
-            min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
+            max by (cluster, store) (
+              (
+                min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
+                or max by (cluster, store) (store:stalewatch_internal_failed_saves:count)
+              )
+              unless on (cluster, store) label_replace(max_over_time(stalewatch_api_server_unreachable_seconds[15m]) > 0, "store", "configmap", "", "")
+              or -2 * ALERTS{alertname="StalewatchCollectorFailing", alertstate="firing", store!=""}
+                and on (cluster) (
+                  max_over_time(stalewatch_api_server_unreachable_seconds[15m]) > 0
+                  or cluster:stalewatch_internal_unwatched:group
+                )
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            )
           for: 5m
           keep_firing_for: 6m
           labels:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch {{ with $labels.store }}cannot save its state to
+              its {{ . }}{{ else }}is exporting old values{{ end }}
             description: >-
-              A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the
-              process log for Collector failed.
+              {{ if ne $value -2.0 }}{{ if $labels.store }}After a restart, it may forget open alerts and how long
+              problems have lasted.{{ else }}A collector is failing on every scrape, so some alerts can neither fire nor
+              resolve.{{ end }}{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next: Search
+              the process log for {{ if $labels.store }}Cannot save state{{ else }}Collector failed{{ end }}.

@@ -17,6 +17,7 @@ export const SLOW_FILES: readonly string[] = [
   "dashboards/controllers",
   "dashboards/stacks",
   "dashboards/program-table",
+  "alerting/rules/kept-alerts",
   "alerting/rules/recurring-faults",
   "alerting/rules/repairs",
   "alerting/rules/rules",

@@ -137,5 +137,6 @@ function repeatOwnerLabel(line: string): string {
   return line
     .replace(call, repeated)
     .replace(step, repeated)
+    .replace(`, ${OWNER_LABEL})`, () => `${repeated(`, ${OWNER_LABEL}`)})`)
     .replaceAll(OWNER_LABEL, '{{ join ", label_" $.ownerLabels }}');
 }

@@ -16,7 +16,7 @@ export interface MixinSettings {
 
 /** Matches the names of the metrics that only the sidecar has. A program exports the scope and the late writes of its own caches. */
 const SIDECAR_METRIC: RegExp =
-  /^stalewatch_(?:api_server|stuck|failed|running|finished|finding|object|silenced|check|installed|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series|scrape)_/;
+  /^stalewatch_(?:api_server|stuck|failed|running|finished|finding|object|silenced|check|installed|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series|scrape|state)_/;
 
 /** Adds the selectors of the settings to PromQL, and renames its labels `cluster` and `object_namespace` (the namespace of a Job). */
 export function adaptQuery(query: string, settings: MixinSettings): string {
@@ -27,7 +27,8 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
     const [, name = "", matchers] = /^([\w:]*)(?:\{(.*)\})?$/s.exec(adapted.slice(from, to)) ?? [];
     const selector = SIDECAR_METRIC.test(name) ? settings.selector : settings.controllerSelector;
     const isFromRule = name.includes(":") || name.startsWith("ALERTS");
-    if (selector === undefined || isFromRule) continue;
+    // kube-state-metrics is neither a sidecar nor a controller.
+    if (selector === undefined || isFromRule || name.startsWith("kube_")) continue;
     adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
   }
   return adapted;

@@ -100,6 +100,12 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
     "apiserver_watch_cache_consistent_read_total",
     { ...SERVED, success: "open", fallback: ["true", "false", "skipped"] },
   ],
+  ...["spec_replicas", "status_replicas_available"].map(
+    (name) => [`kube_deployment_${name}`, { deployment: "open" }] as const,
+  ),
+  ...["replicas", "status_replicas_ready"].map(
+    (name) => [`kube_statefulset_${name}`, { statefulset: "open" }] as const,
+  ),
   ["apiserver_storage_consistency_checks_total", { ...SERVED, status: ["success", "failure", "error"] }],
 ];
 

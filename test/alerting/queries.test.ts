@@ -63,6 +63,8 @@ describe("rules", () => {
       controller: "open",
       target: "open",
       cause: "open",
+      store: "open",
+      program_id: "open",
     });
     // The rules about the API server, about skips and about queues add these labels.
     known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open", program: "open" });

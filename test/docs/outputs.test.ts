@@ -29,7 +29,7 @@ const readmeAlert = codeBlocks(read("README.md")).find(({ language }) => languag
 
 test("the README shows the notification of a tested case", () => {
   const { summary, description } = cacheCases.find(({ alert }) => alert === "StalewatchCacheStalled");
-  expect(readmeAlert?.text.trim().replaceAll("\n", " ")).toBe(`${summary} (as of 2030-01-31 09:11 UTC) ${description}`);
+  expect(readmeAlert?.text.trim().replaceAll("\n", " ")).toBe(`${summary} ${description}`);
 });
 
 test("an old output is replaced", async () => {

@@ -1,5 +1,6 @@
 import type { MixinSettings } from "../settings.ts";
 import type { AlertRule } from "./definition.ts";
+import { ifMeasured } from "./kept-alerts.ts";
 
 /** The addresses to which alerts link, without a final slash. A link is absent if its address is. */
 export interface AlertLinks extends Pick<MixinSettings, "statusUrl"> {
@@ -7,15 +8,16 @@ export interface AlertLinks extends Pick<MixinSettings, "statusUrl"> {
   readonly runbookUrl?: string;
 }
 
-/** Prints the value of a sample as the time of a summary. */
+/** Dates a text from a lookup, whose value is the time. An alert that lingers after a repair keeps the text from when it was last true. */
 export const AS_OF_VALUE = ' (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC)';
-/** Dates each text, because an alert that `keep_firing_for` holds keeps the texts from when its expression was last true. */
-export const AS_OF: string = `{{ range query "vector(time())" }}${AS_OF_VALUE}{{ end }}`;
 
-/** Returns the annotations of an alert as Prometheus templates: its texts, when it was seen, the command to run next, and links. */
+const NOT_CHECKED = "This can't be checked right now, so the alert stays open.";
+
+/** Returns the annotations of an alert as Prometheus templates: its texts, the command to run next, and links. */
 export function annotationsOf(
   rule: AlertRule,
   { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
+  canBeKept: boolean,
 ): Readonly<Record<string, string>> {
   const { name, summary, description, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
@@ -29,8 +31,8 @@ export function annotationsOf(
   // Many receivers show only the summary and the description.
   const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
   return {
-    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${summary.includes(AS_OF_VALUE) ? "" : AS_OF}`,
-    description: `${description} Next: ${next}${links}`,
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
+    description: `${canBeKept ? ifMeasured(description, NOT_CHECKED) : description} Next: ${next}${links}`,
     ...(status && { status_url: status }),
     ...(runbook && { runbook_url: runbook }),
     ...(grafanaUrl && {

@@ -4,6 +4,7 @@
 // Say the sidecar's requests start failing at 09:00. StalewatchApiServerUnreachable pages at 09:05, and nothing is held back before that,
 // so a blip changes nothing. The sidecar may be the only one that is cut off, so programs are only held back if another process fails too,
 // and none succeeds. If the API server returns at 09:20, the hold ends at 09:23, and whatever is still broken starts its own wait.
+// An alert that was already firing at 09:05 keeps firing throughout (see kept-alerts.ts).
 import { parseDuration } from "../../library/base/index.ts";
 import { WATCH_CACHE } from "../../library/status/index.ts";
 import { JOB } from "../definitions.ts";
@@ -24,23 +25,26 @@ const CUT_OFF = "cluster:stalewatch_internal_cut_off:timestamp";
 const OUTAGE = "cluster:stalewatch_internal_outage:timestamp";
 const BEHIND = "cluster:stalewatch_internal_behind:group";
 const FAULT = "cluster:stalewatch_internal_api_fault:group";
+export const DAY_LONG_FAULT = "cluster:stalewatch_internal_day_long_fault:count";
 
 /** Watches need a backoff and a scrape to show that they have recovered. The range also bridges a lost scrape. */
-function untilRecovered(record: string): Hold {
-  return { on: "cluster", series: `last_over_time(${record}[3m])` };
+function untilRecovered(record: string): Required<Hold> {
+  const series = `last_over_time(${record}[3m])`;
+  return { on: "cluster", series, fault: series };
 }
 
 /** For what the sidecar measures, which it can't do while it is cut off. */
-export const SIDECAR_CUT_OFF: Hold = untilRecovered(CUT_OFF);
+export const SIDECAR_CUT_OFF: Required<Hold> = untilRecovered(CUT_OFF);
 /** For the sidecar's own watches. */
 export const OWN_JOB_CUT_OFF: Hold = {
   on: JOB,
   series: `(${UNREACHABLE} and on (cluster) ${SIDECAR_CUT_OFF.series})`,
+  fault: SIDECAR_CUT_OFF.fault,
 };
 /** Its value is the time at which the outage began. */
-export const CLUSTER_CUT_OFF: Hold = untilRecovered(OUTAGE);
+export const CLUSTER_CUT_OFF: Required<Hold> = untilRecovered(OUTAGE);
 /** For what follows from caches, all of which follow the API server's. */
-export const CLUSTER_BEHIND: Hold = untilRecovered(BEHIND);
+export const CLUSTER_BEHIND: Required<Hold> = untilRecovered(BEHIND);
 /** Either of the last two. Most alerts about a program need just this. */
 export const API_SERVER_FAULT: Hold = untilRecovered(FAULT);
 
@@ -71,7 +75,7 @@ export function withHolds(expr: string, holds: readonly Hold[]): string {
 }
 
 /**
- * Returns the seconds after which an alert notifies. The holds repeat that wait, because no rule reads `ALERTS`. Undefined if the user
+ * Returns the seconds after which an alert notifies. The holds repeat that wait, because not every engine writes `ALERTS`. Undefined if the user
  * has silenced the alert with its severity, since then the symptoms are all that notifies.
  */
 function waitOf(alert: Pick<AlertRule, "name" | "for">, { severities, durations }: Overrides): number | undefined {
@@ -103,5 +107,7 @@ group by (cluster) (min_over_time(${API_SERVER_LAGS}[${lagWait + SCRAPE_SECONDS}
     }),
     [FAULT]: `# The clusters whose API server has paged for a fault that affects every program. Their alerts wait until it's over.
 ${OUTAGE} or ${BEHIND}`,
+    [DAY_LONG_FAULT]: `# The clusters in which one of these faults has lasted for a day, after which it no longer keeps alerts firing.
+count_over_time((${CUT_OFF} or ${BEHIND})[1d:5m]) >= 288`,
   };
 }

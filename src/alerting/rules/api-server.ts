@@ -51,6 +51,7 @@ group by (cluster, resource, problem) (
   stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
   or ${STALE}
 )`,
+      kept: { labels: "cluster", needsSidecar: true },
       when: "the API server's watch cache is lagging or doesn't match etcd",
       why: "The watch cache feeds every other cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
@@ -64,6 +65,7 @@ group by (cluster, resource, problem) (
       records: holdRecords(),
       recordsWith: holdRecords,
       expr: `${UNREACHABLE_FOR} > 0`,
+      kept: { labels: "cluster", needsSidecar: true },
       when: "the API server isn't responding to the sidecar, or only returns server errors",
       why: "It doesn't fire as long as at least one sidecar replica gets responses.",
       summary: "Stalewatch cannot reach the API server",

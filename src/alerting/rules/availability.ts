@@ -16,6 +16,7 @@ const KNOWN = "instance:stalewatch_internal_known:timestamp";
 export const EXPECTED = "instance:stalewatch_internal_expected:timestamp";
 const CRASHING = "instance:stalewatch_internal_crashing:group";
 const HEALTH = "instance:stalewatch_internal_health:score";
+const WITHOUT_PODS = "workload:stalewatch_internal_without_pods:replicas";
 const RESTARTS = "instance:stalewatch_internal_restart:timestamp";
 
 const START = "process_start_time_seconds";
@@ -59,8 +60,10 @@ or 3 * ${OPERATORS} ^ 0`,
   ${KNOWN}
   > on (cluster) group_left () (${CLUSTER_CUT_OFF.series} - ${SCRAPE_MARGIN_SECONDS})
 )`,
+      fault: CLUSTER_CUT_OFF.fault,
     },
   ],
+  kept: { labels: ABOUT_PROGRAM },
   when: "every replica of a program is down, in a crash loop, or not the leader",
   why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
   summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
@@ -100,8 +103,20 @@ unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]
 const controllerGone: AlertRule = {
   name: "StalewatchControllerGone",
   severity: "warning",
+  records: {
+    [WITHOUT_PODS]: `# The workloads that want a pod and have none available, if kube-state-metrics is scraped.
+label_join(label_join(
+  kube_deployment_spec_replicas > 0 and kube_deployment_status_replicas_available == 0
+  or kube_statefulset_replicas > 0 and kube_statefulset_status_replicas_ready == 0,
+  "program", "", "deployment", "statefulset"),
+  "program_id", "/", "namespace", "program")`,
+  },
   expr: `group by (${ABOUT_PROGRAM}) (
-  last_over_time(${EXPECTED}[1h])
+  (
+    last_over_time(${EXPECTED}[1h])
+    or last_over_time(ALERTS{alertname="StalewatchControllerGone"}[1h])
+      and on (cluster, program_id) ${WITHOUT_PODS}
+  )
   unless on (cluster, program_id) (${NAMES} or ${EXPECTED})
   unless on (cluster, namespace, program) ${NAMES}
   unless on (${INSTANCE}, pod) up
@@ -112,10 +127,11 @@ const controllerGone: AlertRule = {
     CLUSTER_CUT_OFF,
     { on: "cluster, program_id", series: "last_over_time(stalewatch_controller_removed_info[1h])" },
   ],
+  kept: { labels: ABOUT_PROGRAM },
   when: "an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to zero or deleted",
-  why: "A pod that can't be scheduled has no address, and so no target. An operator isn't gone while its workload, its name or its target is still there. The alert ends after an hour, because the operator may have been removed on purpose.",
+  why: "A pod that can't be scheduled has no address, and so no target. An operator isn't gone while its workload, its name or its target is still there. The operator may have been removed on purpose, so the alert ends after an hour, unless kube-state-metrics shows that its workload still wants a pod.",
   summary: `${PROGRAM_NAME} has disappeared`,
-  description: `${KNOWN_CAUSE}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, even if the operator is still missing.`,
+  description: `${KNOWN_CAUSE}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a pod.`,
   next: LIST_PODS,
 };
 

@@ -11,7 +11,7 @@ import { promql, withLabel } from "../promql.ts";
 import { API_SERVER_FAULT, CLUSTER_BEHIND } from "./api-server-faults.ts";
 import { type AlertRule, ofResource, type Overrides, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, withProgram } from "./identity.ts";
+import { ABOUT_PROGRAM, CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, withProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 export const SKIPS = "controller:stale_sync_skips:total";
@@ -98,6 +98,7 @@ unless on (${IN_PROCESS}) ${last(LONGEST_WAIT)}`,
   threshold: { value: 0.55, unit: "share" },
   for: "6m",
   heldBy: [CLUSTER_BEHIND],
+  kept: { labels: CONTROLLER },
   when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late, or the share of skipped reconciles exceeds the threshold and the cache's lag isn't measured`,
   why: "Even a healthy controller skips a reconcile when another event arrives before its own write does. The share is therefore ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
@@ -144,6 +145,7 @@ ${orNative(
   threshold: { value: 0.25, unit: "seconds" },
   for: "7m",
   heldBy: [API_SERVER_FAULT],
+  kept: { labels: ABOUT_PROGRAM },
   when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
   why: "The second half of the expression catches intermittent waits. It takes 9 minutes longer to fire, so that a single spike doesn't count.",
   summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,

@@ -52,6 +52,7 @@ and on (cluster, target) (
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND],
+      kept: { labels: "cluster, target, program_id", needsSidecar: true },
       when: "a cache's lag exceeds `--lag-budget`, continuously or repeatedly",
       why: "Once the lag has recurred twice, recoveries of up to 5 minutes no longer reset the alert's timer.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
@@ -81,6 +82,7 @@ group by (cluster, target, resource) (
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND, LAG_BEGINNING],
+      kept: { labels: "cluster, target, program_id", needsSidecar: true },
       when: "a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore",
       why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,
@@ -97,6 +99,7 @@ group by (cluster, target, resource) (
       ),
       for: "5m",
       heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND],
+      kept: { labels: "cluster, target, program_id", needsSidecar: true },
       when: "a cache cannot complete its first list",
       why: "StalewatchWatchFailing covers the sidecar's own caches instead.",
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,

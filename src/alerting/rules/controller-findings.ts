@@ -44,6 +44,7 @@ min by (cluster, program, program_id) ${LOOPS}`,
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
       heldBy: [API_SERVER_FAULT],
+      kept: { labels: "cluster, program, program_id, severity", needsSidecar: true },
       when: "a controller has no leader or no ready pod, or isn't responding to waiting objects",
       why: "There is one alert per program, at the highest severity among its controllers.",
       summary: "{{ $labels.program }} is not doing its work",

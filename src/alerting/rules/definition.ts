@@ -24,6 +24,19 @@ export interface Hold {
   /** The labels that match them with the alert. */
   readonly on: string;
   readonly series: string;
+  /** Has a series for each cluster with the fault behind this hold. An alert that is already firing is kept while it lasts. */
+  readonly fault?: string;
+}
+
+/** What it takes to keep an alert firing while its problem can't be checked. See kept-alerts.ts. */
+interface Kept {
+  /** All labels of the alert's expression, except for the owner labels. */
+  readonly labels: string;
+  readonly hasOwnerLabels?: true;
+  /** The alert comes from the sidecar's metrics, so it's also kept while there's no working sidecar. */
+  readonly needsSidecar?: true;
+  /** A label matcher, if only some of the rule's alerts are kept. */
+  readonly only?: string;
 }
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
@@ -45,6 +58,8 @@ export interface AlertRule {
   readonly for: string;
   /** The faults of the API server that set off this alert in every program at once. See api-server-faults.ts. */
   readonly heldBy?: readonly Hold[];
+  /** Required if the alert is held back, or comes from the sidecar. */
+  readonly kept?: Kept;
   /** When it fires, for docs/reference/all-alerts.md and the comment above the rule. */
   readonly when: string;
   /** The second sentence of that comment: why the rule is as it is. */

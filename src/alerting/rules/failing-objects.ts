@@ -1,19 +1,16 @@
 // The sidecar decides which failing objects raise an alert (controllers/failing/). This rule selects them and waits.
 import { relabel } from "../promql.ts";
-import { AS_OF, AS_OF_VALUE } from "./annotations.ts";
+import { AS_OF_VALUE } from "./annotations.ts";
 import { lookUp, type Overrides, type RuleGroup } from "./definition.ts";
 import { INSTALLED, OBJECTS_SINCE } from "./jobs.ts";
 import { fromSidecar } from "./lost-scrapes.ts";
 import { aggregated, inSidecar, withOwnerNames } from "./sidecar-alerts.ts";
 
+const LABELS = "cluster, namespace, resource, object_kind, owners, severity, sidecar";
+
 function exprWith({ ownerLabels }: Overrides): string {
   const scraped = relabel(fromSidecar(OBJECTS_SINCE), ["namespace", "$1", "object_namespace", "(.*)"]);
-  const since = aggregated(
-    "max",
-    "cluster, namespace, resource, object_kind, owners, severity, sidecar",
-    scraped,
-    ownerLabels,
-  );
+  const since = aggregated("max", LABELS, scraped, ownerLabels);
   return `time() - (\n${withOwnerNames(since, ownerLabels)}\n>= on (cluster) group_left () ${INSTALLED}\n)`;
 }
 
@@ -27,11 +24,12 @@ export const failingObjectRules: RuleGroup = {
       expr: exprWith({}),
       exprWith,
       for: "2m",
+      kept: { labels: LABELS, hasOwnerLabels: true, needsSidecar: true },
       when: "custom objects have been failing for an hour, according to their status",
       why: "There is one alert per type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering fires instead.",
       summary:
         "{{ $labels.object_kind }} objects are failing{{ with $labels.namespace }} in {{ . }}{{ end }}" +
-        `{{ with ${NAMES} }}{{ with first . }}: {{ .Labels.objects }}${AS_OF_VALUE}{{ end }}{{ else }}${AS_OF}{{ end }}`,
+        `{{ with ${NAMES} }}{{ with first . }}: {{ .Labels.objects }}${AS_OF_VALUE}{{ end }}{{ end }}`,
       description: "The newest of them began to fail {{ $value | humanizeDuration }} ago.",
       next: inSidecar("stalewatch controllers {{ $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}"),
       page: "show=objects{{ with $labels.namespace }}&namespace={{ . | urlquery }}{{ end }}",

@@ -15,7 +15,7 @@ import {
   OWN_JOB_CUT_OFF,
 } from "./api-server-faults.ts";
 import { type AlertRule, type Hold, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
-import { NAMES, ofAlerted, perProgram, PROGRAM_NAME } from "./identity.ts";
+import { ABOUT_PROGRAM, NAMES, ofAlerted, perProgram, PROGRAM_NAME } from "./identity.ts";
 import { last, recent } from "./lost-scrapes.ts";
 
 const NAMED_CACHE = "cache:stalewatch_internal_worst:rank";
@@ -83,6 +83,7 @@ const PROGRAM_BEHIND: Hold = {
   unless on (cluster, program_id) (${NAMES} and on (${INSTANCE})
     ${STALE_INFO}{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
 )`,
+  fault: CLUSTER_BEHIND.fault,
 };
 
 /** It also covers `never_synced`, because a restart turns a stalled cache into that state while the fault is the same. */
@@ -103,11 +104,12 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   // Long enough that a cache that heals within 2 minutes doesn't page. A lasting stall still notifies within 3 minutes.
   for: "1m",
   heldBy: [CLUSTER_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
+  kept: { labels: ABOUT_PROGRAM },
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
   why: "The library decides what is stalled. A failed scrape is only bridged once the stall has lasted 3 minutes, because a crashing process may show it just once. If the reason often clears on its own, as after an API server restart, the state must first last for several minutes, in a process that Prometheus already knew 4 minutes ago.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
-  description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
-  next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
+  description: `{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
+  next: `${SET_VARIABLES}{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
 };
 
 const LAGGING_TYPES: string = `group by (resource) (${ofAlerted(`max_over_time(${LAGGING}[5m]) == 1`)})`;
@@ -126,6 +128,7 @@ const watchLagging: AlertRule = {
   ),
   for: "7m",
   heldBy: [API_SERVER_FAULT],
+  kept: { labels: ABOUT_PROGRAM },
   when: "a program reports a cache as lagging, continuously or repeatedly",
   why: "The condition clears as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
@@ -147,6 +150,7 @@ const watchFailing: AlertRule = {
   threshold: { value: 5, unit: "count" },
   for: "15m",
   heldBy: [API_SERVER_FAULT, OWN_JOB_CUT_OFF],
+  kept: { labels: ABOUT_PROGRAM },
   when: "a cache's lists or watches fail more times in 10 minutes than the threshold allows",
   why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has already recovered once within 20 minutes.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
@@ -174,6 +178,7 @@ const eventsLost: AlertRule = {
   exprWith: lostEvents,
   for: "1m",
   heldBy: [CLUSTER_BEHIND],
+  kept: { labels: ABOUT_PROGRAM },
   when: "a recent relist found changes that a healthy-looking watch had missed",
   why: "Only relists that verify the cache count, because all other relists happen after a known gap in the watch.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,

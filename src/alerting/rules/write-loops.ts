@@ -1,7 +1,7 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
 import { findingMessages, LOOPING, SHOW_PROGRAM } from "./controller-findings.ts";
 import type { Overrides, RuleGroup } from "./definition.ts";
-import { perProgram } from "./identity.ts";
+import { CONTROLLER, perProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 const LOOPING_OBJECTS: string = perProgram("max", last("stalewatch_write_loop_objects"), "controller");
@@ -25,6 +25,7 @@ export const writeLoopRules: RuleGroup = {
       expr: loops(),
       exprWith: loops,
       for: "2m",
+      kept: { labels: CONTROLLER, needsSidecar: true, only: 'controller=""' },
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",
       summary: "An object managed by {{ $labels.program }} is in a write loop",

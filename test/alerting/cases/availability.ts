@@ -177,6 +177,19 @@ export const restartingCase: RuleCase = {
 
 const removed = series("stalewatch_controller_removed_info", { program_id: "ops/operator" }, 1);
 
+/** The operator never returns, and kube-state-metrics shows its workload until minute 73. */
+function workload(kind: "deployment" | "statefulset", wanted: number, available: number, name = "operator"): Changes {
+  const labels = { job: "kube-state-metrics", namespace: "ops", [kind]: name };
+  const [spec, status] =
+    kind === "deployment" ? ["spec_replicas", "status_replicas_available"] : ["replicas", "status_replicas_ready"];
+  return {
+    up: { until: Infinity },
+    workers: { until: Infinity },
+    wanted: { ...series(`kube_${kind}_${spec}`, labels, wanted), until: 73 },
+    available: { ...series(`kube_${kind}_${status}`, labels, available), until: 73 },
+  };
+}
+
 export const goneCase: RuleCase = {
   alert: GONE,
   series: { up: series("up", OPERATOR, undefined, 1), workers: { ...workers, value: undefined } },
@@ -184,7 +197,7 @@ export const goneCase: RuleCase = {
   labels: { severity: "warning", ...OPERATOR, ...IDS },
   summary: "operator in ops has disappeared",
   description:
-    "Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, even if the operator is still missing. Next: kubectl get pods -n ops",
+    "Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a pod. Next: kubectl get pods -n ops",
   silent: {
     "its pod moves to another node within 9 minutes": {
       up: { until: Infinity },
@@ -198,5 +211,14 @@ export const goneCase: RuleCase = {
   },
   firing: { "another workload was deleted": { removed: { ...removed, labels: { program_id: "ops/other" } } } },
   others: { "the sidecar knows that it wants a pod": [{ finding: noAnswer("operator", "warning", 8) }, NOT_ANSWERING] },
-  timed: { "it never returns": [{ up: { until: Infinity }, workers: { until: Infinity } }, 15, 71] },
+  timed: {
+    "it never returns": [{ up: { until: Infinity }, workers: { until: Infinity } }, 15, 71],
+    "its Deployment wants a pod": [workload("deployment", 1, 0), 15, 79],
+    "its StatefulSet wants a pod": [workload("statefulset", 1, 0), 15, 79],
+    "its Deployment was scaled to zero": [workload("deployment", 0, 0), 15, 71],
+    "its StatefulSet was scaled to zero": [workload("statefulset", 0, 0), 15, 71],
+    "its Deployment has a pod that isn't scraped": [workload("deployment", 1, 1), 15, 71],
+    "its StatefulSet has a pod that isn't scraped": [workload("statefulset", 1, 1), 15, 71],
+    "another Deployment wants a pod": [workload("deployment", 1, 0, "shop"), 15, 71],
+  },
 };

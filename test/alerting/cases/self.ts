@@ -1,5 +1,8 @@
 import { type RuleCase, series, sidecar } from "../rule-case.ts";
 
+const saveErrors = { ...series("stalewatch_state_save_errors_total", { store: "configmap" }, 1, 0), until: 60 };
+const HEALTHY = { success: { value: 1 } };
+
 export const selfCases: readonly RuleCase[] = [
   {
     alert: "StalewatchDown",
@@ -8,7 +11,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "critical" },
     summary: "Stalewatch is not running or not scraped",
     description:
-      "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those that are firing will resolve even if their problems remain. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+      "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those that are already firing stay open for up to a day. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
     silent: {
       "a restart takes 8 minutes": { sidecar: { until: 13 } },
       "another replica is scraped": { replica: { ...sidecar, labels: { instance: "b" } } },
@@ -52,6 +55,28 @@ export const selfCases: readonly RuleCase[] = [
     silent: {
       "the collector succeeds": { success: { value: 1 } },
       "it recovers after four minutes": { success: { until: 9 } },
+      "saving fails for 10 minutes": { ...HEALTHY, saves: { ...saveErrors, until: 15 } },
+      "two saves fail 15 minutes apart": {
+        ...HEALTHY,
+        saves: { ...saveErrors, until: 21, isBreak: (minute) => minute % 15 !== 5 },
+      },
+      "saving fails in each of many short outages": {
+        ...HEALTHY,
+        saves: { ...saveErrors, isBreak: (minute) => minute % 10 !== 5 },
+        blips: {
+          ...series("stalewatch_api_server_unreachable_seconds", {}, 30, 0),
+          until: 60,
+          isBreak: (minute) => minute % 10 !== 5,
+        },
+      },
+    },
+    timed: {
+      "each save is rejected": [{ ...HEALTHY, saves: { ...saveErrors, until: 30 } }, 20, 38],
+      "the ConfigMap is forbidden": [
+        { ...HEALTHY, saves: { ...saveErrors, until: 46, isBreak: (minute) => minute % 10 !== 5 } },
+        40,
+        66,
+      ],
     },
   },
 ];

@@ -140,8 +140,8 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     [lag(10, 50), ...library("orders", "forbidden", 20, 40), ...elected("billing", 20), blocked("quota shop/compute")],
     STALE,
     "ControllerDown billing 32-",
-    "JobsBlocked 14-60",
-    "WatchStalled orders 21-46",
+    "JobsBlocked 14-63",
+    "WatchStalled orders 21-59",
   ],
   "an API server that freezes and stalls a cache at once": [
     [lag(10, 50), { ...watchCacheLag, value: 61, from: 10, until: 50 }, ...library("orders", "silent", 10, 50)],
@@ -154,7 +154,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   "a missing permission just as the API server freezes": [
     [lag(10, 50), { ...watchCacheLag, from: 10, until: 50 }, ...library("orders", "forbidden", 10, 50)],
     STALE,
-    "WatchStalled orders 16-56",
+    "WatchStalled orders 16-59",
   ],
   "a short lag while an alert waits": [[lag(13, 15), ...library("orders", "late", 10, 99)], "WatchLagging orders 17-"],
 };

@@ -29,10 +29,8 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
 
   it("run one query for a Job alert, whose number has no limit", () => {
     for (const { alert, text } of templates.filter((one) => /Job|OldFindings/.test(one.alert ?? ""))) {
-      // These two only run if the first finds nothing. The suite `template-queries` counts what Prometheus runs.
-      const withTexts = text
-        .replace('range query "vector(time())"', "")
-        .replace(/\| query\) \(printf `[^`]*last_over_time/, "");
+      // This one only runs if the first finds nothing. The suite `template-queries` counts what Prometheus runs.
+      const withTexts = text.replace(/\| query\) \(printf `[^`]*last_over_time/, "");
       expect.soft(withTexts.match(/\bquery\b/g), alert).toHaveLength(1);
     }
   });
@@ -53,36 +51,50 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
   });
 });
 
+/** Returns an alert's expression without the clause from kept-alerts.ts, which has the same form in each alert. */
+function conditionOf(expr: string): string {
+  return /^max by \(.*\) \(\n([^]*)\n {2}or -2 \* ALERTS\{/.exec(expr)?.[1]?.trim() ?? expr;
+}
+
 describe("the rules that alerts need", () => {
   const { groups } = ruleFile();
   const rules = groups.flatMap((group) => group.rules);
 
-  it("have at most 2,000 characters in the median alert and 4,500 in the longest, with every record that it reads", () => {
-    const records = new Map(rules.flatMap(({ record, expr }) => (record ? [[record, expr] as const] : [])));
-    const sizes = rules
-      .filter(({ alert }) => alert)
-      .map(({ expr }) => {
-        // A set also visits what is added while it's being iterated.
-        const texts = new Set([expr]);
-        for (const text of texts)
-          for (const { metric } of parseQuery(text).selectors) texts.add(records.get(metric) ?? text);
-        return [...texts].reduce((sum, text) => sum + text.replaceAll(/\s+/g, " ").length, 0);
-      })
-      .toSorted((a, b) => a - b);
+  const records = new Map(rules.flatMap(({ record, expr }) => (record ? [[record, expr] as const] : [])));
+  const expressions = rules.filter(({ alert }) => alert).map(({ expr }) => expr);
+
+  function sizeWithRecords(expr: string): number {
+    // A set also visits what is added while it's being iterated.
+    const texts = new Set([expr]);
+    for (const text of texts)
+      for (const { metric } of parseQuery(text).selectors) texts.add(records.get(metric) ?? text);
+    return [...texts].reduce((sum, text) => sum + text.replaceAll(/\s+/g, " ").length, 0);
+  }
+
+  it("have at most 2,000 characters in the median condition and 4,500 in the longest, with every record that it reads", () => {
+    const sizes = expressions.map((expr) => sizeWithRecords(conditionOf(expr))).toSorted((a, b) => a - b);
     expect(sizes[Math.floor(sizes.length / 2)]).toBeLessThanOrEqual(2_000);
     expect(sizes.at(-1)).toBeLessThanOrEqual(4_500);
+  });
+
+  it("add at most 1,000 characters to keep an alert firing, which a reviewer only has to read once", () => {
+    for (const expr of expressions) {
+      expect.soft(sizeWithRecords(expr) - sizeWithRecords(conditionOf(expr)), expr).toBeLessThanOrEqual(1_000);
+    }
   });
 
   it("derive a workload from a pod's name in one place", () => {
     expect(rules.filter(({ expr }) => expr.includes("aeiouy"))).toHaveLength(1);
   });
 
-  it("read neither ALERTS nor their own past, except for the time of the installation and the operators that should be running", () => {
+  it("read neither other alerts nor their own past, except for the time of the installation and the operators that should be running", () => {
     const recorded = rules.map(({ record }) => (record === INSTALLED || record === EXPECTED ? undefined : record));
     for (const { alert, record, expr } of rules) {
       const position = record === undefined ? recorded.length : rules.findIndex((rule) => rule.record === record);
       const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);
-      const read = parseQuery(expr).selectors.map(({ metric }) => metric);
+      const read = parseQuery(expr)
+        .selectors.filter(({ matchers: [first] }) => first?.label !== "alertname" || first.value !== alert)
+        .map(({ metric }) => metric);
       expect
         .soft(
           read.filter((metric) => forbidden.has(metric)),
@@ -137,7 +149,7 @@ it.each([
 function withoutResults(file: RuleFile): RuleFile {
   const json = JSON.stringify(file, (key, value: unknown) => {
     if (typeof value !== "string" || !["summary", "description"].includes(key)) return value;
-    return value.replaceAll("vector(time())", "vector(1) < 0").replaceAll(/printf `([^`]*)`/g, "printf `($1) > Inf`");
+    return value.replaceAll(/printf `([^`]*)`/g, "printf `($1) > Inf`");
   });
   return JSON.parse(json) as RuleFile;
 }

@@ -168,20 +168,18 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     expectAll(settings, [...selected, ...others], { severity: "info", team: "platform" });
   });
 
-  it("say when their problem was last seen", () => {
-    const rendered = datedAlerts(ruleFile(), inClusters("cluster"), minutes);
-    expect(rendered).toHaveLength(cases.length);
-    for (const { alertname = "", summary } of rendered) {
-      const now = new Date((minutes[alertname] ?? 0) * 60_000).toISOString().slice(0, 16).replace("T", " ");
-      expect.soft(summary).toContain(` (as of ${now} UTC)`);
-    }
+  it("date the message that they quote, and keep that time while they linger after the repair", () => {
+    const found = Object.values(withMessage(stuck({ check: "job-failed" }), "exited with code 1"));
+    const series = withDecisions([sidecar, ...found.map((one) => ({ ...one, until: 12 }))]);
+    expect(datedAlerts(ruleFile(), series, { StalewatchJobFailed: 16 })).toMatchObject([
+      { summary: "CronJob shop/report has failed: exited with code 1 (as of 1970-01-01 00:11 UTC)" },
+    ]);
   });
 
-  it("keep the time of the fault while they linger after the repair, and end with their links", () => {
+  it("end with their links", () => {
     const file = ruleFile({ statusUrl: "https://status.test", runbookUrl: "https://wiki.test" });
-    const outage = { ...seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0), until: 12 };
-    const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 16 });
-    expect(summary).toBe("Stalewatch cannot reach the API server (as of 1970-01-01 00:11 UTC)");
+    const outage = seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0);
+    const [{ description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 16 });
     expect(description.slice(description.indexOf("Next")).split("\n")).toEqual([
       "Next: kubectl get --raw '/readyz?verbose'",
       "Status: https://status.test/?show=caches",

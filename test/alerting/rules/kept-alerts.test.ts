@@ -1,0 +1,156 @@
+// Which alerts keep firing while their problem can't be checked, and when they end.
+import { beforeAll, describe, expect, it } from "vitest";
+import { alerts, type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
+import { watchCache } from "../cases/api-server.ts";
+import { stuck } from "../cases/jobs.ts";
+import { staleCache } from "../cases/own-caches.ts";
+import { withDecisions } from "../decided.ts";
+import { type FiredAlert, firedAlerts, renderedAlerts, type Series } from "../evaluate.ts";
+import { promtoolMissing } from "../promtool.ts";
+import { withRulerLabels } from "../rulers.ts";
+import { series, sidecar } from "../rule-case.ts";
+import { cases, firedIn, seriesOf, withLabels } from "../scenarios.ts";
+
+const MINUTES = 90;
+const failed = stuck({ check: "job-failed" });
+
+/** A pod of the sidecar that is scraped from one minute until another, and has loaded its state from the minute `loadsAt`. */
+function pod(
+  instance: string,
+  [from, until, loadsAt = from]: readonly [number, number, number?],
+  ...own: Series[]
+): Series[] {
+  const loaded = { ...series("stalewatch_state_loaded", {}, 0, 1), from, until: loadsAt };
+  return withLabels(withDecisions([sidecar, loaded, ...own]), { job: "stalewatch", instance }).map((one) => ({
+    ...one,
+    isScraped: (minute: number) => minute >= from && minute < until,
+  }));
+}
+
+const first = pod("a", [0, 20], failed);
+const lateWatch = (until: number): Series[] => Object.values(staleCache("late", { from: 5, until }));
+const staleFor = (from: number, until: number): Series[] => pod("a", [0, Infinity], { ...watchCache, from, until });
+
+const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...alerts: string[]]>> = {
+  "a sidecar that stays down": [first, "Down 28-", "JobFailed 7-"],
+  "a new sidecar that finds the problem gone": [[...first, ...pod("b", [50, 99])], "Down 28-56", "JobFailed 7-60"],
+  "a new sidecar that finds the same problem": [
+    [...first, ...pod("b", [50, 99], { ...failed, until: 70 })],
+    "Down 28-56",
+    "JobFailed 7-80",
+  ],
+  "a new sidecar that can't load its state for a while": [[...first, ...pod("b", [20, 99, 60])], "JobFailed 7-70"],
+  "a new sidecar that loads it at once": [[...first, ...pod("b", [20, 99])], "JobFailed 7-32"],
+  "a second replica that never loads its state": [
+    [...pod("a", [0, 99], { ...failed, until: 20 }), ...pod("b", [0, 99, 99])],
+    "JobFailed 7-30",
+  ],
+  "a new problem while the state isn't loaded": [
+    [...pod("a", [0, 3]), ...pod("b", [3, 99, 99], { ...stuck({ check: "job-failed" }, 1_800), from: 30 })],
+    "JobFailed 32-",
+  ],
+  "an alert that was pending when the sidecar stopped": [
+    pod("a", [0, 10], series("stalewatch_target_up", { target: "kueue" }, 0, 1)),
+    "Down 18-",
+  ],
+  "a repair of a program while the sidecar is down": [
+    [...pod("a", [0, 20]), ...lateWatch(40)],
+    "Down 28-",
+    "WatchLagging 12-46",
+  ],
+  "an alert that a stale API server holds back": [
+    [...staleFor(20, 50), ...lateWatch(70)],
+    "ApiServerStale 22-56",
+    "WatchLagging 12-76",
+  ],
+  "an alert whose problem ends meanwhile": [
+    [...staleFor(20, 50), ...lateWatch(30)],
+    "ApiServerStale 22-56",
+    "WatchLagging 12-59",
+  ],
+};
+
+function describeAlerts(fired: readonly FiredAlert[], minutes: number = MINUTES): string[] {
+  const texts = fired.map(({ labels: { alertname = "" }, from, until, wasInterrupted }) => {
+    return `${alertname.replace("Stalewatch", "")} ${from}-${until > minutes ? "" : until}${wasInterrupted ? " interrupted" : ""}`;
+  });
+  return texts.toSorted();
+}
+
+/** Leaves out the other groups, which would make a day take minutes. */
+function only(...names: readonly string[]): RuleFile {
+  return { groups: ruleFile().groups.filter(({ name }) => names.includes(name.replace("stalewatch.", ""))) };
+}
+
+it("can keep each alert that a fault of the API server holds back", () => {
+  const held = alerts.filter(({ heldBy }) => heldBy);
+  expect(held.filter(({ kept, heldBy }) => !kept || !heldBy?.some(({ fault }) => fault))).toEqual([]);
+});
+
+describe.skipIf(promtoolMissing).each([
+  ["in Prometheus", ruleFile()],
+  ["with labels from the user and the ruler", withRulerLabels(ruleFile({ labels: [["team", "a"]] }), { env: "prod" })],
+])("the alerts that fire %s", (_, file) => {
+  const all = Object.entries(CASES).map(([name, [own, ...expected]], index) => ({
+    name,
+    index,
+    expected,
+    series: own,
+  }));
+  let fired: FiredAlert[][];
+
+  beforeAll(() => {
+    fired = firedIn(all, file, MINUTES);
+  }, 120_000);
+
+  it.each(all)("for $name", ({ index, expected }) => {
+    expect(describeAlerts(fired[index])).toEqual(expected);
+  });
+});
+
+describe.skipIf(promtoolMissing)("a kept alert", { timeout: 180_000 }, () => {
+  it("has the same labels as before, for each alert that comes from the sidecar", () => {
+    const ofSidecar = cases.filter(({ alert }) =>
+      alerts.some(({ name, kept }) => name === alert && kept?.needsSidecar && !kept.only),
+    );
+    const scenarios = ofSidecar.map((one) => ({
+      series: seriesOf(one).map((each) => ({ ...each, isScraped: (minute: number) => minute <= one.minutes[0] })),
+    }));
+    const lasting = firedIn(scenarios, ruleFile(), 60).map((fired) => {
+      return describeAlerts(fired, 60).filter((text) => !text.startsWith("Down"));
+    });
+    expect(lasting).toEqual(
+      ofSidecar.map(({ alert, minutes }) => [`${alert.replace("Stalewatch", "")} ${minutes[0]}-`]),
+    );
+  });
+
+  it("keeps its team and an overridden severity", () => {
+    const file = ruleFile({ ownerLabels: ["team"], severities: [["StalewatchJobFailed", "critical"]] });
+    const fired = firedAlerts(file, pod("a", [0, 20], stuck({ check: "job-failed", label_team: "shop" })), 50);
+    expect(fired.filter(({ labels }) => labels["alertname"] === "StalewatchJobFailed")).toMatchObject([
+      { labels: { team: "shop", severity: "critical" }, from: 7, until: 51 },
+    ]);
+  });
+
+  it("says that it can't be checked, instead of quoting a value", () => {
+    expect(renderedAlerts(ruleFile(), first, { StalewatchJobFailed: 40 })).toMatchObject([
+      {
+        summary: expect.stringMatching(/^CronJob shop\/report has failed/) as string,
+        description: expect.stringMatching(/^This can't be checked right now, .* Next: stalewatch jobs/) as string,
+      },
+    ]);
+  });
+
+  it("ends after a day without a sidecar", () => {
+    const fired = firedAlerts(only("sidecar", "jobs"), first, 1_500);
+    expect(fired).toMatchObject([{ from: 7, until: expect.closeTo(1_470, -1) as number, wasInterrupted: false }]);
+  });
+
+  it("ends after a day of a stale API server", () => {
+    const file = only("programs", "apiserver", "watches");
+    const fired = firedAlerts(file, [...staleFor(20, Infinity), ...lateWatch(30)], 1_500);
+    expect(fired.filter(({ labels }) => labels["alertname"] === "StalewatchWatchLagging")).toMatchObject([
+      { from: 12, until: expect.closeTo(1_466, -1) as number, wasInterrupted: false },
+    ]);
+  });
+});
