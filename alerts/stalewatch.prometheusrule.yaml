@@ -1571,7 +1571,7 @@ spec:
             sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m])) > 10
               and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[3m])) > 0
             or sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m])) > 0
-              and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m] offset 15m)) > 0
+              and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m] offset 15m)) > 0 < 5
               and sum by (cluster, store) (increase(stalewatch_state_save_errors_total[15m] offset 30m)) > 0
         # Fires if a collector in the sidecar or the TypeScript library keeps failing, or the sidecar keeps failing
         # to save its state. That collector's gauges keep their last values, and a lost state only shows after the

@@ -70,7 +70,7 @@ const SAVE_RECORDS: Records = {
 ${failedSaves("15m")} > 10
   and ${failedSaves("3m")} > 0
 or ${failedSaves("15m")} > 0
-  and ${failedSaves("15m", "15m")} > 0
+  and ${failedSaves("15m", "15m")} > 0 < 5
   and ${failedSaves("15m", "30m")} > 0`,
 };
 

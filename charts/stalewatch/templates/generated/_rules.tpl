@@ -1146,7 +1146,7 @@ generated: {
       "rules": [
         {
           "record": "store:stalewatch_internal_failed_saves:count",
-          "expr": "sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 10\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0\nor sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 0\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m] offset 15m)) > 0\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m] offset 30m)) > 0",
+          "expr": "sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 10\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0\nor sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 0\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m] offset 15m)) > 0 < 5\n  and sum by ({{ $.clusterLabel }}, store) (increase(stalewatch_state_save_errors_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m] offset 30m)) > 0",
         },
         {
           "alert": "StalewatchCollectorFailing",
