@@ -15,14 +15,6 @@ import type { LagStatus } from "./lag-status.ts";
 const POLL_INTERVAL_MS = 10_000;
 /** The last list is older than this only if the next one is failing or slow. */
 const OVERDUE_MS = 2 * POLL_INTERVAL_MS;
-/** One failed list shouldn't end an alert, so perishable objects are withdrawn only after this many in a row. */
-const LISTS_BEFORE_WITHDRAWAL = 4;
-
-/**
- * Whether an object, as listed at this wall time, should only be reported for as long as lists confirm it. For example,
- * an expired Lease may have been renewed since.
- */
-export type IsPerishable = (object: DeepReadonly<KubeObject>, listedAt: number) => boolean;
 
 type ListedChange = WatchEvent<KubeObject> & { readonly object: DeepReadonly<KubeObject> };
 
@@ -52,12 +44,9 @@ export class CachePoller {
   /** The cache contains every change from before this moment, once it has synced. */
   #readAt: ClockReading;
   #lastChange: string | undefined;
-  readonly #isPerishable: IsPerishable;
-  #withdrawn: readonly DeepReadonly<KubeObject>[] = [];
 
   /** Call it before the informer runs. */
-  constructor(informer: Informer, client: ListerWatcher, clock: Clock, isPerishable: IsPerishable) {
-    this.#isPerishable = isPerishable;
+  constructor(informer: Informer, client: ListerWatcher, clock: Clock) {
     this.#informer = informer;
     this.#client = client;
     this.#clock = clock;
@@ -76,14 +65,6 @@ export class CachePoller {
     return this.#lastChange;
   }
 
-  /**
-   * The perishable objects that we've taken out of the cache because its lists keep failing. The next successful list
-   * brings back those that still exist.
-   */
-  get withdrawn(): readonly DeepReadonly<KubeObject>[] {
-    return this.#withdrawn;
-  }
-
   status(lagBudgetMs: number): LagStatus {
     const { synced, storeVersion } = this.#informer.status();
     const observedAt = this.#clock.now();
@@ -98,40 +79,16 @@ export class CachePoller {
   async *#watch(options: WatchOptions): AsyncGenerator<readonly WatchEvent<KubeObject>[]> {
     const { sendInitialEvents = false, onOpen, signal = new AbortController().signal } = options;
     let isInitial = sendInitialEvents;
-    let failures = 0;
     do {
       const sentAt = readingOf(this.#clock);
-      let list: ListedObjects;
-      try {
-        list = await this.#list(signal);
-      } catch (thrown) {
-        const perishable = isInitial || signal.aborted ? [] : this.#perishableObjects();
-        failures += 1;
-        // Once this watch has failed, the informer takes no more events from us until a request succeeds.
-        if (perishable.length > 0 && failures < LISTS_BEFORE_WITHDRAWAL) continue;
-        if (perishable.length > 0) yield this.#withdraw(perishable);
-        throw thrown;
-      }
-      failures = 0;
+      const list = await this.#list(signal);
       onOpen?.();
       const changes = isInitial ? list.listed : this.#changesIn(list.listed);
       yield [...changes, { type: "BOOKMARK", resourceVersion: list.resourceVersion, initialEventsEnd: isInitial }];
       // The informer asks for more only after it has applied these events.
       this.#readAt = sentAt;
-      this.#withdrawn = [];
       isInitial = false;
     } while (await pauseUntilTick(this.#clock, POLL_INTERVAL_MS, signal));
-  }
-
-  #perishableObjects(): readonly DeepReadonly<KubeObject>[] {
-    return this.#informer.lister.list().filter((object) => this.#isPerishable(object, this.#readAt.wall));
-  }
-
-  #withdraw(objects: readonly DeepReadonly<KubeObject>[]): readonly WatchEvent<KubeObject>[] {
-    this.#withdrawn = objects;
-    const resourceVersion = this.#informer.lastStoreSyncResourceVersion();
-    const deletions = objects.map((object): WatchEvent<KubeObject> => ({ type: "DELETED", object }));
-    return [...deletions, { type: "BOOKMARK", resourceVersion, initialEventsEnd: false }];
   }
 
   /** Returns an addition for each object. A list without a resourceVersion is consistent, so it can't be older than its request. */

@@ -4,6 +4,10 @@ export function isRecord(value: unknown): value is Json {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+export function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): value is Json {
+  return isRecord(value) && Object.entries(types).every(([name, type]) => typeof value[name] === type);
+}
+
 /** Returns nothing for a value that is not a list. */
 export function recordsIn(list: unknown): readonly Json[] {
   return Array.isArray(list) ? list.filter(isRecord) : [];
