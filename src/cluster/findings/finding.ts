@@ -100,6 +100,8 @@ export interface FindingCore {
   readonly next: readonly NextStep[];
   /** The finding that this one follows from. This one is listed, but raises no alert. */
   readonly causedBy?: FindingCore["object"] & Pick<FindingCore, "check">;
+  /** Only while its object can't be read: when the problem was last seen (RFC 3339). */
+  readonly lastSeenAt?: string;
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
 }

@@ -7,12 +7,13 @@
 // show whether an object is waiting to be reconciled (see ../profiles/).
 //
 // A "requested" type has a profile, or was named by the user. If it can't be read, it's "unread", and the result is
-// incomplete. A "discovered" type is any other one with a status, and is merely "unchecked" in that case. A "note" is a
-// line in a report about its input.
+// incomplete. A "discovered" type is any other one with a status. It's "unchecked" in that case, and the reason decides
+// whether that's a gap in the result. A "note" is a line in a report about its input.
 //
 // An empty list of namespaces means all of them. Times are wall time in milliseconds, unless they're called monotonic.
 export { type ReportBase, reportFrom, type ObjectFilter } from "./report.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
+export { coverageOf } from "./coverage.ts";
 export type { DetailReader } from "./details/details.ts";
 export { DumpSource } from "./dump/dump-source.ts";
 export { type TimeBound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";

@@ -2,6 +2,7 @@ import type { InformerHandler } from "../../library/cache/index.ts";
 import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../../library/kube/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
+import type { CoverageGap } from "../../problems/index.ts";
 import type { Digest, ObjectArrival, ProfiledType } from "../profiles/index.ts";
 import type { DetailReader } from "./details/details.ts";
 import type { RbacLinks } from "./links/links.ts";
@@ -63,8 +64,6 @@ export interface SourceInfo {
 
 export interface KnownLeases {
   readonly items: readonly DeepReadonly<Lease>[];
-  /** Not among `items`: the Leases that had no leader when the source could last read them, which was a while ago. */
-  readonly unconfirmed?: readonly DeepReadonly<Lease>[];
   /** Until when the source would have seen a renewal. Defaults to now. */
   readonly knownUntil?: number | undefined;
   /** Why the Leases of some namespaces are missing. */
@@ -100,6 +99,8 @@ export interface DigestSource {
   unread(): readonly Unread[];
   /** The types without a profile that the source does not deliver. */
   unchecked(): readonly Unchecked[];
+  /** The types whose objects are missing or out of date. A source that reads only once has no earlier state to outdate. */
+  gaps?(): readonly CoverageGap[];
   /** The types whose lists fail. Each is also in `unread` or in `unchecked`. */
   unreadable(): readonly UnreadableType[];
   notes(): readonly string[];
@@ -113,6 +114,7 @@ export interface DigestSource {
 
 export interface DigestObserver {
   addType(type: ProfiledType): void;
+  /** The type was uninstalled, or has exceeded a limit. One that merely can't be read stays, with its last known objects. */
   removeType(type: ProfiledType): void;
   /** Called for each new or updated object, in the order of the changes. */
   set(type: ProfiledType, object: Digest, observation: ObjectArrival): void;

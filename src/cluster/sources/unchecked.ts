@@ -1,5 +1,6 @@
 import { compareText } from "../../library/base/index.ts";
 import { type Resource, resources } from "../../library/kube/index.ts";
+import type { CoverageGap } from "../../problems/index.ts";
 import type { ServedApiType } from "../profiles/index.ts";
 import { pluralOf } from "./unread.ts";
 
@@ -21,7 +22,7 @@ export const UNCHECKED_REASONS = [
   "skipped",
 ] as const;
 
-/** A type without a profile whose controller is not checked, and why. Unlike `Unread`, it changes no exit code. */
+/** A type without a profile whose controller is not checked, and why. */
 export interface Unchecked {
   /** The resource type, such as `widgets.example.com`. */
   readonly type: string;
@@ -36,6 +37,15 @@ export interface UnreadableType {
   readonly message: string;
   /** When the failures began. Undefined if the source has tried only once. */
   readonly since?: number | undefined;
+}
+
+const REFUSALS: ReadonlySet<Unchecked["reason"]> = new Set(["forbidden", "too-many-objects", "limit"]);
+
+/** Returns the types that have objects which we can't see. The others have nothing to show. */
+export function gapsAmong(unchecked: readonly Unchecked[]): readonly CoverageGap[] {
+  return unchecked.flatMap(({ type, reason }) =>
+    reason === "unreadable" || REFUSALS.has(reason) ? { part: type, isRefused: REFUSALS.has(reason) } : [],
+  );
 }
 
 /** Joins lists in an order that does not depend on the source. */

@@ -12,6 +12,7 @@ import {
   type UndecodableObject,
 } from "../../library/kube/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
+import type { CoverageGap } from "../../problems/index.ts";
 import { isInNamespaces } from "./scopes.ts";
 
 /** A part of the input that could not be read. */
@@ -41,6 +42,8 @@ const PODS = pluralOf(resources.pods);
 
 /** Collects what could not be read, and knows which Jobs therefore cannot be called healthy. */
 export class UnreadParts {
+  /** The types that are missing or out of date as a whole. */
+  readonly gaps: CoverageGap[] = [];
   readonly #required: ReadonlySet<string>;
   /** One per type and namespace, however many objects are damaged. */
   readonly #parts: Map<string, { readonly first: Unread; readonly messages: Set<string> }> = new Map();
@@ -58,8 +61,9 @@ export class UnreadParts {
   }
 
   /** Records that the objects of a type are missing or out of date. */
-  addType(type: GroupResource, namespace: string | undefined, message: string): void {
+  addType(type: GroupResource, namespace: string | undefined, message: string, isRefused: boolean = false): void {
     const what = pluralOf(type);
+    this.gaps.push({ part: what, namespace, isRefused });
     if (what === JOBS || what === PODS) this.#namespaces.add(namespace);
     this.add({ what, namespace: namespace ?? null, required: this.#required.has(what), message });
   }

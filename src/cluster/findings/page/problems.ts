@@ -17,6 +17,8 @@ export interface PageFindings {
   readonly omittedMatches: number;
   /** Numbers of problems, including omitted ones. */
   readonly totals: Readonly<Record<ProblemList | "critical", number>>;
+  /** Only on the server: groups the findings of one namespace by themselves. */
+  readonly inNamespace?: (namespace: string) => readonly PageProblem[];
   readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
 }
 

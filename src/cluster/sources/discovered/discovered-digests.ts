@@ -2,11 +2,11 @@ import type { KeptLabels, ProfiledType, ServedApiType } from "../../profiles/ind
 import type { DigestCoverage, DigestObserver } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 
-/** Reads the discovered types, by lists or by watches. The observer gets all objects of a type or none; `unchecked` names the latter. */
+/** Reads the discovered types, by lists or by watches. `unchecked` names those that are missing or out of date. */
 export interface DiscoveredDigests {
   /** Sets the types to read. Called after each API discovery. */
   update(candidates: readonly ServedApiType[], delivery: DigestDelivery): void;
-  /** Returns how current the digests of a type are. It never has a `problem`, because a type with one is unchecked. */
+  /** Returns how current the digests of a type are. */
   coverageOf(type: ProfiledType): DigestCoverage;
   unchecked(): readonly Unchecked[];
   unreadable(): readonly UnreadableType[];

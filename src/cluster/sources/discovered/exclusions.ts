@@ -29,6 +29,10 @@ export const TOO_MANY_TYPES: Exclusion = {
   message: `only ${MAX_WATCHED_TYPES} types without a profile are watched: ${ADD_PROFILE}`,
 };
 
+export function isBeyondLimit(exclusion: Exclusion | undefined): boolean {
+  return exclusion?.reason === "too-many-objects" || exclusion?.reason === "limit";
+}
+
 export const NOT_LISTED_YET: Exclusion = asUnreadable("it has not been listed yet");
 
 export function asUnreadable(message: string): Exclusion {

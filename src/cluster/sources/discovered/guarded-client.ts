@@ -1,5 +1,6 @@
 import type { Clock } from "../../../library/base/index.ts";
 import {
+  ApiError,
   isExpired,
   isForbidden,
   isNotFound,
@@ -22,8 +23,8 @@ import {
 } from "./exclusions.ts";
 
 /**
- * How long requests may fail before the type is excluded. An API server restart takes less than this, and shouldn't
- * make us relist every type.
+ * How long requests may fail before the type gives up its slot, and is only probed with cheap lists. An API server
+ * restart takes less than this, and shouldn't make us relist every type.
  */
 export const MAX_FAILING_MS = 60_000;
 
@@ -39,8 +40,8 @@ interface GuardOptions extends ObjectLimit {
  * Wraps the lists and watches of one discovered type, and gives up on the type before it can do harm.
  *
  * Nobody asked us to watch it, so if a runaway operator creates more objects than we allow, we exclude the type instead
- * of caching them all. The same goes for an object that we can't decode, and for requests that keep failing. Each slot
- * gets a new client, so the counts last as long as the slot does.
+ * of caching them all. The same goes for an object that we can't decode, and for requests that keep failing. The
+ * counts last as long as the slot does.
  */
 export class GuardedClient implements ListerWatcher {
   readonly #options: GuardOptions;
@@ -56,6 +57,12 @@ export class GuardedClient implements ListerWatcher {
   /** The number of objects in all namespaces. Undefined before the first response. */
   get objects(): number | undefined {
     return this.#counts.size === 0 ? undefined : this.#counts.values().reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Call it for each new slot. */
+  reset(): void {
+    this.#counts.clear();
+    this.#failingSince.clear();
   }
 
   async *list<T extends KubeObject>(resource: Resource<T>, options: ListOptions = {}): AsyncIterable<ListPage<T>> {
@@ -117,7 +124,9 @@ export class GuardedClient implements ListerWatcher {
   #failed(error: unknown, verb: "list" | "watch", options: ListOptions | WatchOptions, isFinal: boolean): void {
     const { clock, onExclude } = this.#options;
     const { namespace, signal } = options;
-    if (signal?.aborted || isExpired(error)) return;
+    // A request that doesn't arrive costs the API server nothing, and a watch that resumes costs less than a new list.
+    const isUnreachable = error instanceof ApiError && error.reason === "Unreachable";
+    if (signal?.aborted || isExpired(error) || isUnreachable) return;
     const since = this.#failingSince.get(namespace) ?? clock.monotonic();
     this.#failingSince.set(namespace, since);
     if (isFinal || isForbidden(error) || isNotFound(error) || clock.monotonic() - since >= MAX_FAILING_MS)

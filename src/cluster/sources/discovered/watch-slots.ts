@@ -13,6 +13,7 @@ import { pluralOf } from "../unread.ts";
 import { GuardedClient, MAX_FAILING_MS } from "./guarded-client.ts";
 import {
   failedRequest,
+  isBeyondLimit,
   MAX_WATCHED_TYPES,
   noResponse,
   NOT_LISTED_YET,
@@ -58,6 +59,8 @@ export interface WatchSlot {
 /** A discovered type, with or without a slot. Times are monotonic. */
 interface SlotCandidate {
   readonly type: ServedApiType;
+  /** Created for its first slot, and used for all. */
+  watched?: Pick<WatchSlot, "type" | "client">;
   /** Why it has no slot. */
   exclusion: Exclusion;
   askAt: number;
@@ -143,6 +146,18 @@ export class WatchSlots {
 
   admitted(): readonly WatchSlot[] {
     return this.#all().flatMap(({ watch }) => watch?.slot ?? []);
+  }
+
+  /** Returns why a type has no slot now. */
+  exclusionOf(type: ProfiledType): Exclusion | undefined {
+    const candidate = this.#candidates.get(resourceName(type));
+    return candidate?.watch ? undefined : candidate?.exclusion;
+  }
+
+  /** Whether a type's last known objects are worth keeping: it's still served, and within the limits. */
+  keeps(type: ProfiledType): boolean {
+    const isServed = this.#candidates.get(resourceName(type))?.watched?.type === type;
+    return isServed && !isBeyondLimit(this.exclusionOf(type));
   }
 
   unchecked(): readonly Unchecked[] {
@@ -268,10 +283,19 @@ export class WatchSlots {
       this.#exclude(candidate, exclusion);
       this.#wake.abort();
     };
-    const type = profiledType(candidate.type, undefined, "discovered");
-    const { maxObjects } = this.#options;
-    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onExclude: endSlot });
+    const { type, client } = (candidate.watched ??= this.#guard(candidate));
+    client.reset();
     candidate.watch = { slot: { type, client, signal: stop.signal, exclude: endSlot }, stop, since: clock.monotonic() };
+  }
+
+  #guard(candidate: SlotCandidate): Pick<WatchSlot, "type" | "client"> {
+    const { maxObjects, env } = this.#options;
+    const type = profiledType(candidate.type, undefined, "discovered");
+    const onExclude = (exclusion: Exclusion): void => candidate.watch?.slot.exclude(exclusion);
+    return {
+      type,
+      client: new GuardedClient({ client: this.#client(), type, maxObjects, clock: env.clock, onExclude }),
+    };
   }
 
   #exclude(candidate: SlotCandidate, exclusion: Exclusion): void {

@@ -1,12 +1,13 @@
 import { resourceName } from "../../../library/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
 import type { DetailReader } from "../details/details.ts";
-import { NOT_LISTED_YET, type Exclusion, asUnreadable } from "../discovered/exclusions.ts";
+import type { CoverageGap } from "../../../problems/index.ts";
+import { asUnreadable } from "../discovered/exclusions.ts";
 import { type RbacLinks, noLinks } from "../links/links.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
 import type { DigestCoverage, DigestObserver, DigestSource } from "../source.ts";
-import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
+import { gapsAmong, sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
 
@@ -20,17 +21,12 @@ interface RecordedScope {
   readonly undecodable: Set<string>;
   /** Since when its changes have been missing, and why. The next line without a problem clears this. */
   failure: { readonly at: number; readonly problem: string } | undefined;
-  isListed: boolean;
 }
 
 interface RecordedType {
   readonly type: ProfiledType;
   /** By namespace. */
   readonly scopes: Map<string | undefined, RecordedScope>;
-  /**
-   * Whether the observer knows about the type. A discovered type is only delivered while all of its objects are known.
-   */
-  isDelivered: boolean;
 }
 
 /**
@@ -38,7 +34,7 @@ interface RecordedType {
  *
  * Suppose that the recorder's Certificate watch failed at 09:00. The controller may have reacted to an edit after that
  * without our seeing it, so `coverageOf` reports that the type is only known until 09:00. A type and its objects are
- * forgotten when a PROFILES line no longer lists it.
+ * forgotten when a PROFILES line no longer lists it, unless that's only because the recorder can't read it.
  */
 export class RecordedDigests implements DigestSource {
   /** The namespaces that the recorder has watched. */
@@ -89,7 +85,6 @@ export class RecordedDigests implements DigestSource {
     watched.failure = problem === undefined ? undefined : { at: watched.failure?.at ?? at, problem };
     if (line.type === "DIGESTS") this.#replace(recorded, watched, line, at);
     if (line.type === "DIGEST") this.#change(recorded, watched, line, at);
-    this.#deliver(recorded, at);
     return undefined;
   }
 
@@ -104,15 +99,25 @@ export class RecordedDigests implements DigestSource {
   }
 
   unread(): readonly Unread[] {
-    return [...this.#unserved, ...[...this.#types.values()].flatMap(unreadOf)];
+    const requested = [...this.#types.values()].filter(({ type }) => type.policy.isRequested);
+    return [...this.#unserved, ...requested.flatMap(unreadOf)];
   }
 
   unchecked(): readonly Unchecked[] {
-    const excluded = [...this.#types.values()].flatMap((recorded) => {
-      const exclusion = findExclusion(recorded);
-      return exclusion ? { type: pluralOf(recorded.type), ...exclusion } : [];
+    const named = new Set(this.#unchecked.map(({ type }) => type));
+    const outdated = [...this.#types.values()].flatMap((recorded) => {
+      const type = pluralOf(recorded.type);
+      const [first] = recorded.type.policy.isRequested || named.has(type) ? [] : unreadOf(recorded);
+      return first ? { type, ...asUnreadable(first.message) } : [];
     });
-    return sortedByType(this.#unchecked, excluded);
+    return sortedByType(this.#unchecked, outdated);
+  }
+
+  gaps(): readonly CoverageGap[] {
+    const failing = [...this.#types.values()].flatMap(({ type, scopes }) =>
+      [...scopes].flatMap(([namespace, { failure }]) => (failure ? { part: pluralOf(type), namespace } : [])),
+    );
+    return [...failing, ...gapsAmong(this.#unchecked)];
   }
 
   unreadable(): readonly UnreadableType[] {
@@ -121,9 +126,11 @@ export class RecordedDigests implements DigestSource {
       return failure && type.policy.isRequested ? { type, message: failure.problem, since: failure.at } : [];
     });
     // The PROFILES line that ends a failure arrives a few seconds after the list, so trust the list.
-    const isDelivered = ({ type }: UnreadableType): boolean =>
-      this.#types.get(resourceName(type))?.isDelivered === true;
-    return [...failing, ...this.#unreadable.filter((one) => !isDelivered(one))];
+    const isCurrent = ({ type }: UnreadableType): boolean => {
+      const recorded = this.#types.get(resourceName(type));
+      return recorded !== undefined && unreadOf(recorded).length === 0;
+    };
+    return [...failing, ...this.#unreadable.filter((one) => !isCurrent(one))];
   }
 
   links(): RbacLinks {
@@ -144,41 +151,30 @@ export class RecordedDigests implements DigestSource {
     this.#unreadable = failing;
     this.#links = links;
     const origins = new Map(types.map((type) => [resourceName(type), type.origin]));
-    for (const [name, { type, isDelivered }] of this.#types) {
+    for (const [name, { type, scopes }] of this.#types) {
       if (origins.get(name) === type.origin) continue;
+      const why = unchecked.find((one) => one.type === pluralOf(type));
+      if (why?.reason === "unreadable" || why?.reason === "forbidden") {
+        for (const watched of scopes.values())
+          watched.failure = { at: watched.failure?.at ?? at, problem: why.message };
+        continue;
+      }
       this.#types.delete(name);
       this.#removed.set(name, type.policy.isRequested);
-      if (isDelivered) this.#observer?.removeType(type);
+      this.#observer?.removeType(type);
     }
     for (const type of types.filter((other) => !this.#types.has(resourceName(other)))) {
       const scopes = new Map(eachNamespace(namespaces, type).map((name) => [name, unlisted(at)]));
-      const recorded = { type, scopes, isDelivered: false };
-      this.#types.set(resourceName(type), recorded);
+      this.#types.set(resourceName(type), { type, scopes });
       this.#removed.delete(resourceName(type));
-      this.#deliver(recorded, at);
+      this.#observer?.addType(type);
     }
   }
 
-  #deliver(recorded: RecordedType, at: number): void {
-    const { type, scopes, isDelivered: was } = recorded;
-    recorded.isDelivered = findExclusion(recorded) === undefined;
-    if (was && !recorded.isDelivered) this.#observer?.removeType(type);
-    if (was || !recorded.isDelivered) return;
-    this.#observer?.addType(type);
-    for (const { objects } of scopes.values())
-      for (const object of objects.values()) this.#observer?.set(type, object, { at, isLive: false });
-  }
-
-  #replace(
-    { type, isDelivered }: RecordedType,
-    watched: RecordedScope,
-    line: DigestLine & { type: "DIGESTS" },
-    at: number,
-  ): void {
+  #replace({ type }: RecordedType, watched: RecordedScope, line: DigestLine & { type: "DIGESTS" }, at: number): void {
     const { objects, undecodable } = watched;
-    const observer = isDelivered ? this.#observer : undefined;
+    const observer = this.#observer;
     const observation = { at, isLive: false };
-    watched.isListed = true;
     const uids = new Set(line.items.map(({ metadata }) => metadata.uid));
     for (const [uid, object] of objects) {
       if (uids.has(uid)) continue;
@@ -193,15 +189,10 @@ export class RecordedDigests implements DigestSource {
     if (line.undecodable > 0) undecodable.add("");
   }
 
-  #change(
-    { type, isDelivered }: RecordedType,
-    watched: RecordedScope,
-    line: DigestLine & { type: "DIGEST" },
-    at: number,
-  ): void {
+  #change({ type }: RecordedType, watched: RecordedScope, line: DigestLine & { type: "DIGEST" }, at: number): void {
     const { uid, digest, isDeleted } = line;
     const { objects, undecodable } = watched;
-    const observer = isDelivered ? this.#observer : undefined;
+    const observer = this.#observer;
     if (digest || isDeleted) undecodable.delete(uid);
     else undecodable.add(uid);
     if (digest && !isDeleted) {
@@ -220,25 +211,10 @@ function unlisted(at: number): RecordedScope {
     objects: new Map(),
     undecodable: new Set(),
     failure: { at, problem: "it was not listed yet" },
-    isListed: false,
   };
 }
 
-/**
- * Returns why a discovered type isn't checked. A failed watch doesn't count, because the recorder itself drops the type
- * if the failure lasts.
- */
-function findExclusion({ type, scopes }: RecordedType): Exclusion | undefined {
-  if (type.policy.isRequested) return undefined;
-  for (const { isListed, undecodable } of scopes.values()) {
-    if (!isListed) return NOT_LISTED_YET;
-    if (undecodable.size > 0) return asUnreadable("some of its objects could not be decoded");
-  }
-  return undefined;
-}
-
 function unreadOf({ type, scopes }: RecordedType): readonly Unread[] {
-  if (!type.policy.isRequested) return [];
   return [...scopes].flatMap(([namespace = null, { failure, undecodable }]) => {
     const problem = failure?.problem ?? (undecodable.size > 0 ? "some objects could not be decoded" : undefined);
     const message = `the recording of ${resourceName(type)} is incomplete: ${problem}`;

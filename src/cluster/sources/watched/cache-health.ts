@@ -21,9 +21,11 @@ export function addUnread(unread: UnreadParts, informer: Informer, { failure, la
   const problem = listProblem(informer);
   const cache = `the cache of ${resourceName(resource)}`;
   const stale = lastError ?? staleness(lag) ?? silence;
+  const isRefused = failure?.reason === "forbidden";
   if (problem !== undefined && failure?.reason === "not_found") unread.addNotServed(resource, problem);
-  else if (!synced) unread.addType(resource, scope.namespace, problem ?? `${cache} has not synced yet`);
-  else if (stale !== undefined) unread.addType(resource, scope.namespace, `${cache} is not up to date: ${stale}`);
+  else if (!synced) unread.addType(resource, scope.namespace, problem ?? `${cache} has not synced yet`, isRefused);
+  else if (stale !== undefined)
+    unread.addType(resource, scope.namespace, `${cache} is not up to date: ${stale}`, isRefused);
   for (const object of lister.listUndecodable?.() ?? []) unread.addObject(resource, object);
 }
 

@@ -38,6 +38,11 @@ export class WaitConfirmer {
     return this.#confirmedAt;
   }
 
+  /** Forgets the failures, because a new list is about to replace the cache. */
+  reset(): void {
+    this.#failure = undefined;
+  }
+
   /** Returns why the last confirmation failed, provided that at least this many have failed in a row. */
   problemAfter(failures: number): string | undefined {
     return this.#failure && this.#failure.times >= failures ? this.#failure.problem : undefined;

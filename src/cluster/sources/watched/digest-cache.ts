@@ -1,12 +1,4 @@
-import {
-  Deadline,
-  type Env,
-  messageOf,
-  noopLog,
-  noopMeter,
-  Supervisor,
-  whenAborted,
-} from "../../../library/base/index.ts";
+import { type Env, messageOf, Supervisor } from "../../../library/base/index.ts";
 import { type HandlerRegistration, Informer, type InformerEvent } from "../../../library/cache/index.ts";
 import {
   isForbidden,
@@ -22,12 +14,11 @@ import {
   whyFailed,
 } from "../../../library/kube/index.ts";
 import { type Digest, digestResource, type KeptLabels, type ProfiledType, scheduler } from "../../profiles/index.ts";
-import { noResponse, asUnreadable } from "../discovered/exclusions.ts";
+import type { CoverageGap } from "../../../problems/index.ts";
 import { cacheName, scopesOf } from "../scopes.ts";
 import type { DigestCoverage, DigestObserver } from "../source.ts";
 import type { UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
-import type { WatchSlot } from "../discovered/watch-slots.ts";
 import { WaitConfirmer, listFirst } from "./confirmations.ts";
 import type { JobPods } from "./job-pods.ts";
 
@@ -38,11 +29,6 @@ export interface DigestCacheOptions {
   readonly keptLabels: KeptLabels;
   /** If set, the scheduler's built-in profile gets the pods of Jobs from here, and its own watches leave them out. */
   readonly jobPods?: JobPods;
-  /**
-   * Set for a discovered type. Its cache emits no metrics or logs, and the observer gets all of its objects or none.
-   * When something goes wrong, it loses its slot, whereas a requested type is reported as unread.
-   */
-  readonly slot?: WatchSlot;
   /** Called when a watch delivers a workload that is new, or whose ServiceAccount has changed. */
   readonly onNewAccount?: () => void;
   readonly env: Env;
@@ -51,6 +37,7 @@ export interface DigestCacheOptions {
 /** The caches of one scope. No object belongs in both. */
 interface ScopeCaches {
   readonly own: Informer<Digest>;
+  readonly handler: HandlerRegistration;
   /** The pod cache that the Job checks already run, and our handler on it. */
   readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
 }
@@ -60,19 +47,14 @@ const CACHE_NAME = "stalewatch-profiles";
 
 /** How long to wait before repeating a failed trial list. A forbidden one doesn't schedule a retry. */
 const RETRY_MS = 45_000;
-/** The time limit for one round of live reads of a discovered type. */
-const CONFIRM_TIMEOUT_MS = 10_000;
-/** A discovered type loses its slot after this many failed confirmations in a row: about a minute, with two relists. */
-const MAX_FAILED_CONFIRMATIONS = 12;
 
 /**
- * Runs the informers for one type, one per namespace or one for the cluster, and passes each object's digest to the
- * observer.
+ * Keeps the last known objects of one type, and passes each one's digest to the observer. It has one informer per
+ * namespace, or one for the cluster.
  *
- * There are two lifecycles. A type that the user asked for, such as Certificates, uses `open`, `recover` and `close`.
- * If we can't list it, it stays and is reported as unread, because the user expects it to be checked. A type that we
- * merely discovered uses `runInSlot`, and is dropped when it causes trouble (see watch-slots.ts). Either way, `close`
- * removes the type from the observer.
+ * Suppose that a conversion webhook goes down, and every request for Widgets fails. The observer keeps the Widgets as
+ * they last were, and `unread` says that they're out of date. That also holds if the caller gives the API server a rest
+ * with `pause`. Once a list succeeds, the observer learns what has changed. Only `remove` takes the type away from it.
  */
 export class DigestCache {
   readonly type: ProfiledType;
@@ -83,12 +65,12 @@ export class DigestCache {
   readonly #denied: Map<string | undefined, string> = new Map();
   /** Those of these namespaces that the role doesn't cover. */
   readonly #forbidden: Set<string | undefined> = new Set();
-  readonly #stop: AbortController = new AbortController();
-  readonly #tasks: Supervisor;
+  /** The objects of paused informers, until a new list has shown which of them still exist. */
+  readonly #lastKnown: Map<string | undefined, readonly Digest[]> = new Map();
+  #stop: AbortController = new AbortController();
+  #tasks: Supervisor = new Supervisor(this.#stop.signal);
   readonly #confirmations: WaitConfirmer;
   #confirming: Promise<void> | undefined;
-  /** Whether the observer has received the type. */
-  #isDelivered = false;
   /** When to repeat a first list that has failed, on the monotonic clock. */
   #retryAt: number = Number.POSITIVE_INFINITY;
   /** The wall time since which the type has been unreadable. `recover` clears it once the type can be read again. */
@@ -97,7 +79,6 @@ export class DigestCache {
   constructor(type: ProfiledType, options: DigestCacheOptions) {
     this.type = type;
     this.#options = options;
-    this.#tasks = new Supervisor(AbortSignal.any([this.#stop.signal, ...(options.slot ? [options.slot.signal] : [])]));
     this.#resource = digestResource(type, options.keptLabels);
     this.#confirmations = new WaitConfirmer({
       ...options,
@@ -106,36 +87,32 @@ export class DigestCache {
       relist: (object) => this.#cacheWith(object)?.relist("verification"),
       clock: options.env.clock,
     });
-    if (!options.slot) this.#deliver();
+    options.observer.addType(type);
   }
 
-  /** Whether part of the type is missing, and only for lack of a permission. */
-  get isForbidden(): boolean {
-    return this.#forbidden.size > 0 && this.#forbidden.size === this.#denied.size;
+  /** Returns the namespaces in which the role didn't allow a first list. Undefined stands for all. */
+  get forbiddenIn(): ReadonlySet<string | undefined> {
+    return this.#forbidden;
   }
 
-  get isDelivered(): boolean {
-    return this.#isDelivered;
-  }
-
-  /** Runs the informers of a discovered type, instead of `open` and `close`. Resolves when the slot has ended. */
-  async runInSlot({ signal }: WatchSlot): Promise<void> {
+  /** Starts all informers, for a caller that has just made sure that the type can be listed. */
+  start(): void {
+    this.#confirmations.reset();
     for (const scope of scopesOf(this.type, this.#options.namespaces))
       this.#caches.set(scope.namespace, this.#start(scope));
-    // They reject only after the abort.
-    await Promise.allSettled(Array.from(this.#caches.values(), ({ own }) => own.whenSynced(signal)));
-    if (!signal.aborted) this.#deliver();
-    await whenAborted(signal);
-    await this.close();
-    await this.#confirming;
   }
 
-  /** Passes the type and all its objects to the observer in one step, so that no report has only some of them. */
-  #deliver(): void {
-    this.#options.observer.addType(this.type);
-    this.#isDelivered = true;
-    for (const { own } of this.#caches.values())
-      for (const object of own.lister.list()) this.#set(object as Digest, false);
+  /** Stops the informers until the next `start`. */
+  async pause(): Promise<void> {
+    for (const [namespace, { own, handler }] of this.#caches) {
+      const earlier = handler.hasSynced() ? [] : (this.#lastKnown.get(namespace) ?? []);
+      this.#lastKnown.set(namespace, [...new Set([...earlier, ...(own.lister.list() as readonly Digest[])])]);
+    }
+    const stopped = this.close();
+    this.#caches.clear();
+    this.#stop = new AbortController();
+    this.#tasks = new Supervisor(this.#stop.signal);
+    await stopped;
   }
 
   /**
@@ -157,6 +134,7 @@ export class DigestCache {
         if (!this.#denied.has(namespace))
           env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
         this.#denied.set(namespace, problem);
+        this.#forbidden.delete(namespace);
         if (isForbidden(error)) this.#forbidden.add(namespace);
         else this.#retryAt = env.clock.monotonic() + RETRY_MS;
         continue;
@@ -180,16 +158,27 @@ export class DigestCache {
   }
 
   #start(scope: Scope): ScopeCaches {
-    const { client, namespaces, slot } = this.#options;
-    const env = slot ? { ...this.#options.env, meter: noopMeter, log: noopLog } : this.#options.env;
+    const { client, namespaces, env } = this.#options;
     const { namespace } = scope;
     const name = cacheName(namespaces, namespace, CACHE_NAME);
     const borrowed = this.#borrow(namespace);
     const rest = borrowed ? { ...scope, labelSelector: `!${JOB_NAME_LABEL}` } : scope;
     const own = new Informer({ client, resource: this.#resource, scope: rest, name, env });
-    own.addHandler((event) => this.#onEvent(event));
+    const { signal } = this.#tasks;
+    const handler = own.addHandler((event) => {
+      if (!signal.aborted) this.#onEvent(event);
+    });
     this.#tasks.start((stop) => own.run({ signal: stop }));
-    return { own, borrowed };
+    if (this.#lastKnown.has(namespace)) this.#tasks.start((stop) => this.#removeMissing(own, stop));
+    return { own, handler, borrowed };
+  }
+
+  /** Tells the observer which objects were deleted during a pause. */
+  async #removeMissing(own: Informer<Digest>, signal: AbortSignal): Promise<void> {
+    await own.whenSynced(signal).catch(() => {}); // It only rejects after the abort.
+    if (signal.aborted) return;
+    for (const object of this.#lastKnown.get(own.scope.namespace) ?? []) this.#remove(object, false);
+    this.#lastKnown.delete(own.scope.namespace);
   }
 
   /**
@@ -208,41 +197,45 @@ export class DigestCache {
     return { cache, handler };
   }
 
+  /** Stops for good. The observer keeps what it knows, because a shutdown says nothing about the objects. */
   async close(): Promise<void> {
     this.#stop.abort();
     for (const { borrowed } of this.#caches.values()) borrowed?.handler.remove();
-    if (this.#isDelivered) this.#options.observer.removeType(this.type);
-    this.#isDelivered = false;
-    await this.#tasks.ended();
+    await Promise.all([this.#tasks.ended(), this.#confirming]);
+  }
+
+  /** Stops for good, and takes the type away from the observer. */
+  async remove(): Promise<void> {
+    this.#options.observer.removeType(this.type);
+    await this.close();
   }
 
   /** Whether each informer has synced or failed. */
   get isSettled(): boolean {
     return [...this.#caches.values()].every(
-      ({ own, borrowed }) =>
-        (own.hasSynced() || hasError(own)) && (!borrowed || borrowed.handler.hasSynced() || hasError(borrowed.cache)),
+      ({ own, handler, borrowed }) =>
+        (handler.hasSynced() || hasError(own)) &&
+        (!borrowed || borrowed.handler.hasSynced() || hasError(borrowed.cache)),
     );
   }
 
-  get confirmedAt(): number {
-    return this.#confirmations.confirmedAt;
+  coverage(namespaces: readonly string[]): DigestCoverage {
+    return { knownUntil: this.#confirmations.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
   }
 
-  coverage(namespaces: readonly string[]): DigestCoverage {
-    return { knownUntil: this.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
+  /** `isRefused`: the type's requests are being forbidden now, although a first list has worked. */
+  gaps(isRefused: boolean): readonly CoverageGap[] {
+    return Array.from(this.#outdated().keys(), (namespace) => {
+      return { part: pluralOf(this.type), namespace, isRefused: isRefused || this.#forbidden.has(namespace) };
+    });
   }
 
   unread(): readonly Unread[] {
-    const cache = `the cache of ${resourceName(this.type)}`;
-    const problems = new Map(this.#denied);
+    const problems = this.#outdated();
     for (const [namespace, { own, borrowed }] of this.#caches) {
-      const problem =
-        whyUnread(own, own.hasSynced()) ?? (borrowed && whyUnread(borrowed.cache, borrowed.handler.hasSynced()));
-      if (problem !== undefined) problems.set(namespace, `${cache} ${problem}`);
+      const problem = problems.has(namespace) ? undefined : (undecodableIn(own) ?? undecodableIn(borrowed?.cache));
+      if (problem !== undefined) problems.set(namespace, `${this.#name} ${problem}`);
     }
-    if (problems.size + this.#caches.size === 0) problems.set(undefined, `${cache} has not started yet`);
-    const failure = this.#confirmations.problemAfter(2);
-    if (problems.size === 0 && failure !== undefined) problems.set(undefined, `${cache} is not up to date: ${failure}`);
     return Array.from(problems, ([namespace = null, message]) => ({
       what: pluralOf(this.type),
       namespace,
@@ -251,20 +244,32 @@ export class DigestCache {
     }));
   }
 
-  /** Checks the objects behind a finding against a live read, in case our watch missed a change. Never rejects. */
-  async confirm(signal: AbortSignal): Promise<void> {
-    const { slot } = this.#options;
-    if (!slot) return await this.#confirmations.confirm(signal);
-    if (!this.#isDelivered) return undefined;
-    this.#confirming ??= this.#confirmInSlot(slot, signal).finally(() => (this.#confirming = undefined));
-    return await this.#confirming;
+  get #name(): string {
+    return `the cache of ${resourceName(this.type)}`;
   }
 
-  async #confirmInSlot(slot: WatchSlot, signal: AbortSignal): Promise<void> {
-    using deadline = new Deadline(this.#options.env.clock, signal);
-    await this.#confirmations.confirm(deadline.set(CONFIRM_TIMEOUT_MS, () => noResponse(CONFIRM_TIMEOUT_MS)).signal);
-    const problem = this.#confirmations.problemAfter(MAX_FAILED_CONFIRMATIONS);
-    if (problem !== undefined) slot.exclude(asUnreadable(`its cache is not up to date: ${problem}`));
+  /** Returns why the objects of a namespace are missing or out of date. */
+  #outdated(): Map<string | undefined, string> {
+    const problems = new Map(this.#denied);
+    for (const [namespace, { own, handler, borrowed }] of this.#caches) {
+      const problem = whyOutdated(own, handler) ?? (borrowed && whyOutdated(borrowed.cache, borrowed.handler));
+      if (problem !== undefined) problems.set(namespace, `${this.#name} ${problem}`);
+    }
+    if (problems.size + this.#caches.size === 0) problems.set(undefined, `${this.#name} has not started yet`);
+    const failure = this.whyUnconfirmed(2);
+    if (problems.size === 0 && failure !== undefined)
+      problems.set(undefined, `${this.#name} is not up to date: ${failure}`);
+    return problems;
+  }
+
+  /** Returns why the last confirmation failed, provided that at least this many have failed in a row. */
+  whyUnconfirmed(failures: number): string | undefined {
+    return this.#confirmations.problemAfter(failures);
+  }
+
+  /** Checks the objects behind a finding against a live read, in case our watch missed a change. Never rejects. */
+  confirm(signal: AbortSignal): Promise<void> {
+    return (this.#confirming ??= this.#confirmations.confirm(signal).finally(() => (this.#confirming = undefined)));
   }
 
   /** Returns the cache that has this object now. */
@@ -289,17 +294,13 @@ export class DigestCache {
     else if (isReadable) this.#set(object, isLive);
   }
 
-  #isOpen(): boolean {
-    return this.#isDelivered && !this.#tasks.signal.aborted;
-  }
-
   #set(object: Digest, isLive: boolean, at: number = this.#options.env.clock.now()): void {
-    if (this.#isOpen()) this.#options.observer.set(this.type, object, { at, isLive });
+    this.#options.observer.set(this.type, object, { at, isLive });
   }
 
   #remove(object: Digest, isLive: boolean, at: number = this.#options.env.clock.now()): void {
     // A pod whose label has changed moves between two caches, and the other may have received it first.
-    if (!this.#isOpen() || this.#cacheWith(object)) return;
+    if (this.#cacheWith(object)) return;
     this.#options.observer.remove(this.type, object, { at, isLive });
   }
 }
@@ -311,11 +312,14 @@ function hasError(cache: ScopeInformer): boolean {
 }
 
 /** Returns the rest of a sentence that starts with "the cache of TYPE", or undefined if the cache is fine. */
-function whyUnread(cache: ScopeInformer, hasSynced: boolean): string | undefined {
+function whyOutdated(cache: ScopeInformer, handler: HandlerRegistration): string | undefined {
   const { lastError } = cache.status();
   if (lastError !== undefined) return `is not up to date: ${lastError}`;
-  if (!hasSynced) return "has not synced yet";
-  const undecodable = cache.lister.listUndecodable?.()[0];
+  return handler.hasSynced() ? undefined : "has not synced yet";
+}
+
+function undecodableIn(cache: ScopeInformer | undefined): string | undefined {
+  const undecodable = cache?.lister.listUndecodable?.()[0];
   return undecodable && `cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`;
 }
 

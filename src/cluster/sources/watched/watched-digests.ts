@@ -1,12 +1,14 @@
 import { pause, pauseUntilTick } from "../../../library/base/index.ts";
 import {
   type Discovery,
+  groupVersionOf,
   type KubeClient,
   parseLabelSelector,
   resourceName,
   type ServedTypes,
 } from "../../../library/kube/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
+import type { CoverageGap } from "../../../problems/index.ts";
 import type { HeadWatch } from "../../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import { ListedDetails } from "../details/listed-details.ts";
@@ -17,7 +19,7 @@ import type { RbacLinks } from "../links/links.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { DigestCoverage, DigestObserver, DigestSource } from "../source.ts";
 import { StatusSchemas } from "../status-schemas.ts";
-import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
+import { gapsAmong, sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
@@ -36,6 +38,8 @@ interface WatchedDigestsOptions
   readonly discovery: Discovery;
   /** The reader of the discovered types. The caller runs it. */
   readonly discovered: DiscoveredDigests | undefined;
+  /** Whether the requests of a type's informers are being forbidden. */
+  readonly isForbidden?: (type: ProfiledType) => boolean;
   /** Returns the requested types that may lack a profile. Called repeatedly, because there may be more later. */
   readonly others?: () => WantedTypes["others"];
 }
@@ -50,7 +54,7 @@ const SYNC_POLL_MS = 10;
  * Runs a `DigestCache` for each requested type that the cluster serves, and follows API discovery.
  *
  * If cert-manager is installed after the sidecar starts, the next discovery starts a cache for Certificates. If its CRD
- * is deleted later, that cache is closed. A type that fails doesn't affect the others.
+ * is deleted later, that cache is removed. A type that fails doesn't affect the others.
  */
 export class WatchedDigests implements DigestSource {
   readonly details: ListedDetails;
@@ -67,6 +71,7 @@ export class WatchedDigests implements DigestSource {
   readonly #removed: Set<string> = new Set();
   #observer: DigestObserver | undefined;
   #hasStarted = false;
+  #served: ServedTypes | undefined;
 
   constructor(options: WatchedDigestsOptions) {
     this.#options = options;
@@ -143,7 +148,7 @@ export class WatchedDigests implements DigestSource {
       if (names.has(name)) continue;
       this.#caches.delete(name);
       this.#removed.add(pluralOf(cache.type));
-      await cache.close();
+      await cache.remove();
     }
     const keptLabels = [
       ...(this.#options.ownerLabels ?? []),
@@ -156,6 +161,7 @@ export class WatchedDigests implements DigestSource {
       const options = { ...this.#options, observer, keptLabels, onNewAccount: () => this.#linkReader.noteWorkload() };
       this.#caches.set(resourceName(type), new DigestCache(profiledType(type, profile), options));
     }
+    this.#served = served;
     this.#unserved = unread;
     this.#unchecked = unchecked;
     this.#linkReader.setTypes([...types.map(({ type }) => type), ...candidates], served);
@@ -204,8 +210,26 @@ export class WatchedDigests implements DigestSource {
     return [...this.#unserved, ...[...this.#caches.values()].flatMap((cache) => cache.unread())];
   }
 
+  /** An aggregated API that is down is in most clusters, so its types count as skipped, and not as unreadable. */
   unchecked(): readonly Unchecked[] {
-    return sortedByType(this.#unchecked, this.#options.discovered?.unchecked() ?? []);
+    const broken = this.#brokenGroups();
+    const discovered = (this.#options.discovered?.unchecked() ?? []).map((one): Unchecked => {
+      const isBroken = one.reason === "unreadable" && broken.some((group) => one.type.endsWith(`.${group}`));
+      return isBroken ? { ...one, reason: "skipped", message: "its API is unavailable" } : one;
+    });
+    return sortedByType(this.#unchecked, discovered);
+  }
+
+  /** Returns the API groups whose discovery fails, although that of the others works. */
+  #brokenGroups(): readonly string[] {
+    return (this.#served?.unread ?? []).map(({ apiVersion }) => groupVersionOf(apiVersion).group);
+  }
+
+  gaps(): readonly CoverageGap[] {
+    const { discovered, isForbidden } = this.#options;
+    if (!this.#served || this.#served.failure !== undefined) return [{}];
+    const requested = [...this.#caches.values()].flatMap((cache) => cache.gaps(isForbidden?.(cache.type) === true));
+    return [...requested, ...gapsAmong(discovered?.unchecked() ?? [])];
   }
 
   unreadable(): readonly UnreadableType[] {
@@ -213,11 +237,12 @@ export class WatchedDigests implements DigestSource {
     return [...requested, ...(this.#options.discovered?.unreadable() ?? [])];
   }
 
-  /** Returns the types with a built-in profile that the role doesn't cover. One that the user has named must be readable. */
-  forbiddenTypes(): readonly string[] {
-    return [...this.#caches.values()]
-      .filter(({ isForbidden, type }) => isForbidden && type.policy.isBuiltIn)
-      .map(({ type }) => pluralOf(type));
+  /** Whether the role leaves out a type with a built-in profile. One that the user has named must be readable. */
+  isOutsideRole({ what, namespace }: Unread): boolean {
+    return [...this.#caches.values()].some(
+      ({ type, forbiddenIn }) =>
+        type.policy.isBuiltIn && pluralOf(type) === what && forbiddenIn.has(namespace ?? undefined),
+    );
   }
 
   notes(): readonly string[] {

@@ -10,7 +10,7 @@ import {
   isUndecodable,
   KubeClient,
   type KubeObject,
-  type Lease,
+  metadataOf,
   type Outage,
   outageOf,
   type Pod,
@@ -19,14 +19,7 @@ import {
   resources,
 } from "../../../library/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../../lag/index.ts";
-import {
-  followScheduleWrites,
-  leaseClassOf,
-  leaseExpiresAt,
-  lookupResources,
-  type OwnerOptions,
-  type OwnerRules,
-} from "../../objects/index.ts";
+import { followScheduleWrites, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../../lag/targets/index.ts";
 import { skipUndecodable } from "../skip-undecodable.ts";
 import { cachedScope } from "../scopes.ts";
@@ -72,16 +65,6 @@ const WATCH_INTERVAL_MS = 250;
 /** Kueue's API group. Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
 const LEASES: readonly Resource[] = [resources.leases];
-
-/**
- * Whether a Lease is a leader election that had expired when it was listed. A new leader may take over at any moment,
- * so that only counts for as long as we can still read the Lease.
- */
-function showsMissingLeader(object: DeepReadonly<KubeObject>, listedAt: number): boolean {
-  if (isUndecodable(object)) return false;
-  const lease = object as DeepReadonly<Lease>;
-  return leaseClassOf(lease) === "election" && leaseExpiresAt(lease) < listedAt;
-}
 
 /**
  * The source that watches a live cluster: permanently in the sidecar, and for a while in `stalewatch lag` and
@@ -131,8 +114,7 @@ export class WatchedSource implements ObjectSource {
     // Polling several namespaces would take one list each, which costs more than their mostly idle watches.
     this.#pollsLeases = options.holdsRoutine === true && namespaces.length <= 1;
     this.caches.forEach((informer) => {
-      if (this.#pollsLeases && informer.resource === resources.leases)
-        this.#localCaches.poll(informer, client, showsMissingLeader);
+      if (this.#pollsLeases && informer.resource === resources.leases) this.#localCaches.poll(informer, client);
     });
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
     followScheduleWrites(client);
@@ -146,6 +128,7 @@ export class WatchedSource implements ObjectSource {
       discovered: this.#discovered,
       jobPods: new JobPods(client, () => this.caches.started()),
       others: () => this.#withoutProfile(),
+      isForbidden: (type) => heads.log.failureOf(metadataOf(type))?.reason === "forbidden",
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
       env,
     });
@@ -216,9 +199,8 @@ export class WatchedSource implements ObjectSource {
     const polledUntil = this.#pollsLeases ? this.caches.seenUntil(LEASES) : undefined;
     return {
       items,
-      unconfirmed: caches.flatMap((cache) => this.#localCaches.withdrawnFrom(cache)),
       knownUntil: all?.hasSynced() ? this.#allLeasesSeenUntil() : polledUntil,
-      problem: all?.status().lastError,
+      problem: all ? all.status().lastError : caches.map((cache) => cache.status().lastError).find(Boolean),
     };
   }
 

@@ -93,7 +93,7 @@ interface Seen {
   readonly observer: Observer;
 }
 
-/** The number of objects of each found type of the group, or why it is unchecked. */
+/** Why each found type of the group is unchecked, or else the number of its objects. */
 function stateOf({ digests, observer }: Seen): Record<string, number | string> {
   const found = [...observer.types].filter(([type]) => type.origin === "discovered" && type.group === group);
   const unchecked = digests.unchecked().filter(({ type }) => type.endsWith(group));
@@ -101,7 +101,6 @@ function stateOf({ digests, observer }: Seen): Record<string, number | string> {
     ...found.map(([{ resource }, { size }]) => [resource, size] as const),
     ...unchecked.map(({ type, reason }) => [type.replace(`.${group}`, ""), reason] as const),
   ];
-  expect(new Map(entries).size).toBe(entries.length);
   expect({ unread: digests.unread(), notes: digests.notes(), strays: observer.strays }).toEqual({
     unread: [],
     notes: [],
@@ -368,15 +367,18 @@ describe.each([
     expect(stateOf(await look())).toEqual({ widgets: "forbidden", gadgets: 2 });
   });
 
-  it.each([
-    { seconds: 30, state: 2 },
-    { seconds: 100, state: "unreadable" },
-  ])("have one as $state that has failed for $seconds s", async ({ seconds, state }) => {
+  it.each([30, 100])("keep the objects of one that has failed for %i s, until a list succeeds", async (seconds) => {
     const look = await open();
-    cluster.faults.failRequests({ match: widgets, status: 500 });
+    const fault = cluster.faults.failRequests({ match: widgets, status: 500 });
     cluster.faults.breakWatches(widgets);
     await cluster.settle({ advance: seconds * 1_000 });
-    expect(stateOf(await look())).toEqual({ widgets: state, gadgets: 2 });
+    const seen = await look();
+    expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
+    expect(seen.observer.types.get(typeOf(seen))?.size).toBe(2);
+    cluster.objects.delete(widgets, { namespace: "default", name: "widget-0" });
+    fault.stop();
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect(stateOf(await look())).toEqual({ widgets: 1, gadgets: 2 });
   });
 
   it("try an unreadable one again after about a minute", async () => {
