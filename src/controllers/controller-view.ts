@@ -16,13 +16,13 @@ import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.t
 import { assess, findingAt, rateLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
-import { controllerFinding, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
-import { conversionProblem } from "./problems/unreadable-type.ts";
-import { noAnswerProblem } from "./problems/no-answer.ts";
-import { loopProblem } from "./problems/write-loop.ts";
+import { controllerFinding, silencedUntil, timeText, worstOf } from "./diagnoses/problem.ts";
+import { conversionProblem } from "./diagnoses/unreadable-type.ts";
+import { noAnswerProblem } from "./diagnoses/no-answer.ts";
+import { loopProblem } from "./diagnoses/write-loop.ts";
 import { describeStop, processFacts, objectsOf } from "./process/diagnosis.ts";
 import { distinctWords } from "./process/names.ts";
-import { isTested, isUninstalled, missingAcknowledgement } from "./problems/severity.ts";
+import { isTested, isUninstalled, missingAcknowledgement } from "./diagnoses/severity.ts";
 import type { QueryContext, ControllerRow, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
 import { baseStatus, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
@@ -37,7 +37,7 @@ interface ViewContext extends QueryContext {
 
 /**
  * Builds the JSON for each row, with its status and worst finding. Two kinds of rows are left out:
- * - A row that only has a process (`isWithoutObjects`), unless it has a finding or its leader is unknown.
+ * - A row that only has a process (`isWithoutObjects`), unless it has a finding.
  * - A row that we know nothing about: it has no requested profile, status convention, named status writer or known
  *   process, and it's neither pending nor has a finding. A row with an unreadable type always stays.
  */
@@ -54,7 +54,7 @@ export function controllerViews(
   const context = { ...query, ...history, stoppedDependencyOf };
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
-    if (row.isWithoutObjects) return view.finding || isLeaderUnknown(row) ? view : [];
+    if (row.isWithoutObjects) return view.finding ? view : [];
     if (row.unreadable) return view;
     const isKnown = row.byType.some(
       (objects) => objects.waits.type.policy.isRequested || followsConvention(objects) || hasNamedWriter(objects),
@@ -226,16 +226,11 @@ function explainIdle({ byType, unchecked: [unread] = [] }: ControllerRow): strin
   return isUnnamed ? `No ${only.kind} has needed reconciling in the last hour` : undefined;
 }
 
-function isLeaderUnknown({ process }: ControllerRow): boolean {
-  return "isLeaderUnknown" in process && process.isLeaderUnknown;
-}
-
 function explainUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {
   const { byType, unreadable = [] } = row;
   return [
     ...byType.map(({ waits }) => coverageOf(waits.type).problem),
     ...unreadable.map(({ type, message }) => `cannot read ${pluralOf(type)}: ${message}`),
-    isLeaderUnknown(row) ? "it had no leader when its Lease was last read, and Leases can't be listed now" : undefined,
   ].find(Boolean);
 }
 

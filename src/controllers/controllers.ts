@@ -3,27 +3,29 @@ import { isOfKubernetes, parseLabelSelector, type Resource, resources } from "..
 import { type Finding, RootCauses, type ThresholdRules } from "../cluster/findings/index.ts";
 import type { ControllerLogs, WantedLog } from "../cluster/logs/index.ts";
 import {
+  coverageOf,
   reportFrom,
   isInNamespaces,
-  type KnownLeases,
-  linkKey,
   pluralOf,
   type ObjectFilter,
   type ObjectSource,
-  type Unread,
   unreadIn,
   unreadOfCronJobs,
 } from "../cluster/sources/index.ts";
+import { type Problems, ProblemTable } from "../problems/index.ts";
 import { CONTROLLER_STATUSES, type ControllersReport, type ControllerView } from "./report.ts";
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";
 import { checkedTypes, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
-import { failingFields } from "./failing/groups.ts";
-import { type JudgedObject, judgeFailingObjects } from "./failing/judge.ts";
+import { type FailingObject, savedObject } from "./failing/failing-object.ts";
+import { judgeObjects, operatorProblems } from "./failing/judge.ts";
+import { failingFields, type ListedFailure, listObjects } from "./failing/views.ts";
+import { type FailingController, judgeControllers, savedController } from "./judge.ts";
+import { LEASES, unreadEvidence } from "./unread.ts";
 import { jobControllerViews } from "./job-controllers.ts";
-import { failedWebhookOf } from "./problems/unreadable-type.ts";
+import { failedWebhookOf } from "./diagnoses/unreadable-type.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
 import { programStates, type ProgramStates } from "./process/program-ids.ts";
 import { splitType } from "./type-coverage.ts";
@@ -38,6 +40,10 @@ export interface ControllersOptions {
   /** Extra inputs of a command. The sidecar has none. */
   readonly inspection?: CommandInputs | undefined;
   readonly logs?: ControllerLogs | undefined;
+  /** The keys of the labels that name a failing object's team. */
+  readonly ownerLabels?: readonly string[];
+  /** Defaults to a new one. */
+  readonly table?: ProblemTable;
   readonly env: Env;
 }
 
@@ -47,32 +53,43 @@ export interface ControllersQuery extends ObjectFilter {
   readonly limit: number;
 }
 
+export interface JudgedControllers extends Pick<ControllersReport, "controllers"> {
+  readonly failing: readonly ListedFailure[];
+}
+
 /**
  * Finds the controllers that have stopped reconciling, and measures how long the others take.
  *
  * As objects change, `followed` tracks which of them are waiting. The rest happens when someone asks: rows.ts groups
  * the types by controller and finds their processes, and investigate.ts picks each row's worst problem and its cause.
- * So findings aren't stored, and end as soon as their evidence does. Only a cause from a log outlives a query (see
- * causes/kept-causes.ts).
+ * The two judges (judge.ts and failing/judge.ts) pass the result to the table of problems, which the report then shows.
  */
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
   readonly #source: ObjectSource;
   readonly #settings: Pick<QueryContext, "inspection" | "logs" | "thresholds">;
+  readonly #ownerLabels: readonly string[];
+  readonly #controllerProblems: Problems<FailingController>;
+  readonly #objectProblems: Problems<FailingObject>;
   readonly #keptCauses: KeptCauses = new KeptCauses();
   /**
    * The last time that a query saw an API server outage. Errors that controllers logged around then aren't their fault.
    */
   #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(source: ObjectSource, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
+  constructor(source: ObjectSource, options: ControllersOptions) {
+    const { thresholds, delayHistoryMs = 0, inspection, logs, table = new ProblemTable(), env } = options;
+    this.#ownerLabels = options.ownerLabels ?? [];
+    this.#controllerProblems = table.addKind("controller", savedController);
+    this.#objectProblems = table.addKind("object", savedObject);
     this.#source = source;
     this.#settings = { inspection, logs, thresholds: thresholds ?? [] };
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.followed = new FollowedObjects({
       thresholds,
       isOnce: source.isOnce,
+      problems: this.#objectProblems,
       headOf: (type, object) => source.digests.headOf?.(type, object),
       onGeneration: (type, object, measured) => this.delays.addGeneration(type, object, measured),
       env,
@@ -92,13 +109,6 @@ export class Controllers {
     return wanted;
   }
 
-  /** Returns all failing objects, given the `views` of all controllers. */
-  failingObjects(views: readonly ControllerView[]): readonly JudgedObject[] {
-    const all = this.followed.all();
-    if (all.every(({ failures }) => failures.isEmpty)) return [];
-    return judgeFailingObjects(all, views, this.#buildContext({ limit: 0 }, []));
-  }
-
   programStates(): ProgramStates {
     return programStates(this.#source.leases().items, this.followed.workloads);
   }
@@ -113,36 +123,28 @@ export class Controllers {
 
   #views(context: QueryContext): readonly ControllerView[] {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
-    const unreadable = this.#source.digests
-      .unreadable()
-      .map((one) => ({ ...one, former: this.followed.formerRows.get(linkKey(one.type)) }));
+    const unreadable = this.#source.digests.unreadable();
     const history = { times: this.followed.times, keptCauses: this.#keptCauses };
     const views = controllerViews(buildRows(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
     return views;
   }
 
-  /** Returns the whole JSON, worst controller first. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
+  /** Returns the rows, worst first, and the failing objects. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
+  judge(query: ControllersQuery, findings: readonly Finding[]): JudgedControllers {
+    return this.#judge(query, this.#buildContext(query, findings));
+  }
+
+  /** Returns the whole JSON. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
   report(query: ControllersQuery, findings: readonly Finding[]): ControllersReport {
     const { namespaces = [], selector } = query;
     const source = this.#source;
     const context = this.#buildContext(query, findings);
-    const unreadJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
-    const count = (type: Resource): number | string | undefined =>
-      unreadJobs.find(({ what }) => what === pluralOf(type))?.message ??
-      source.serverLag().problem ??
-      source.count(type, namespaces);
-    const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
-    const { activity, accounts: delays } = this.delays;
-    const views = [
-      ...this.#views(context),
-      ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
-    ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
+    const { controllers, failing } = this.#judge(query, context);
     const unread = [
       ...source.digests.unread(),
-      ...unreadJobs,
-      ...unreadLeases(source.leases(), views),
-      ...unreadMetrics(context),
+      ...unreadIn(unreadOfCronJobs(source.unread().list()), namespaces),
+      ...unreadEvidence(source, controllers, context),
     ];
     const { checked, unchecked } = checkedTypes(
       this.followed.all(),
@@ -150,29 +152,88 @@ export class Controllers {
       unreadIn(unread, namespaces),
       context,
     );
-    const withOwnChecks = [resources.jobs, resources.cronJobs].filter((type) => typeof count(type) === "number");
+    const withOwnChecks = [resources.jobs, resources.cronJobs].filter(
+      (type) => selector === undefined && typeof this.#count(type, namespaces) === "number",
+    );
     return reportFrom(source, query, {
-      controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
-      ...failingFields(judgeFailingObjects(this.followed.all(), views, context), query.limit, context.now),
-      checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
+      controllers,
+      ...failingFields(failing, query.limit, context.now),
+      checked: [...checked, ...withOwnChecks.map(pluralOf)].toSorted(compareText),
       unchecked,
-      notes: [
-        ...source.notes([]),
-        ...this.followed.notes(context.isSelected),
-        ...source.digests.notes(),
-        ...this.#lostRows(views, context),
-      ],
+      notes: [...source.notes([]), ...this.followed.notes(context.isSelected), ...source.digests.notes()],
       unread,
     });
   }
 
-  /** Notes on the controllers that had a row until their type could no longer be read. */
-  #lostRows(views: readonly ControllerView[], { unchecked }: QueryContext): readonly string[] {
-    return [...this.followed.formerRows.values()].flatMap(({ name, type }) => {
-      const why = unchecked.find((one) => one.type === type);
-      const hasRow = views.some((view) => view.name === name);
-      return why && !hasRow ? `controller ${name} is no longer checked: ${type}: ${why.message}` : [];
+  /** Returns the number of Jobs or CronJobs, or why it's unknown. */
+  #count(type: Resource, namespaces: readonly string[]): number | string | undefined {
+    const source = this.#source;
+    const unread = unreadIn(source.unread().list(), namespaces).find(({ what }) => what === pluralOf(type));
+    return unread?.message ?? source.serverLag().problem ?? source.count(type, namespaces);
+  }
+
+  #judge({ namespaces = [], selector }: ControllersQuery, context: QueryContext): JudgedControllers {
+    const { now } = context;
+    const source = this.#source;
+    const count = (type: Resource): number | string | undefined => this.#count(type, namespaces);
+    const { activity, accounts: delays } = this.delays;
+    const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
+    const seen = [
+      ...this.#views(context),
+      ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
+    ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
+    const hasAllNamespaces =
+      namespaces.length === 0 ||
+      (source.namespaces.length > 0 && source.namespaces.every((name) => namespaces.includes(name)));
+    const isWhole = hasAllNamespaces && selector === undefined;
+    const partsOf = (view: ControllerView): readonly string[] => this.#partsOf(view, now);
+    // A command asks again as it learns more about one moment, so its earlier findings were only drafts.
+    const views = source.isOnce
+      ? seen
+      : judgeControllers(seen, { problems: this.#controllerProblems, isWhole, partsOf, now });
+    return {
+      controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
+      failing: this.#judgeObjects(views, isWhole, context),
+    };
+  }
+
+  /** A type whose conversion webhook fails doesn't hide that finding, because the failing list is its evidence. */
+  #partsOf({ name, finding, workload, waiting, resources: types }: ControllerView, now: number): readonly string[] {
+    if (finding?.reason === "NoLeader") return [LEASES];
+    const ofProcess = workload ? [`${workload.kind.toLowerCase()}s.apps`] : ["processes"];
+    if (finding?.reason === "NotRunning" || finding?.reason === "CrashLoop") return ofProcess;
+    const failingLists = finding?.cause === "webhook-failed" ? this.#source.digests.unreadable() : [];
+    const troubled = this.followed
+      .troubledTypes(name, now)
+      .filter((type) => !failingLists.some((one) => pluralOf(one.type) === type));
+    if (troubled.length > 0) return troubled;
+    return waiting > 0 && failingLists.length === 0 ? types : ofProcess;
+  }
+
+  #judgeObjects(views: readonly ControllerView[], isWhole: boolean, context: QueryContext): readonly ListedFailure[] {
+    const [all, problems, ownerLabels] = [this.followed.all(), this.#objectProblems, this.#ownerLabels];
+    if (problems.isEmpty && all.every(({ failures }) => failures.isEmpty)) return [];
+    const ofOperators = operatorProblems(all, views, context);
+    const undated = judgeObjects(all, {
+      ...context,
+      problems,
+      ownerLabels,
+      namespaceLabels: ownerLabels.length > 0 ? this.followed.namespaceLabels() : new Map(),
+      isOperatorProblem: (uid) =>
+        isWhole ? ofOperators.has(uid) : problems.get(uid)?.detail?.isOperatorProblem === true,
     });
+    const listed = listObjects(problems, undated).filter(context.isSelected);
+    // The operator may have no finding among the selected objects.
+    return isWhole ? listed : listed.map((one) => ({ ...one, isOperatorProblem: ofOperators.has(one.uid ?? "") }));
+  }
+
+  /** Tells the table what can be seen now. */
+  #review(now: number): void {
+    if (this.#objectProblems.isEmpty && this.#controllerProblems.isEmpty) return;
+    const coverage = coverageOf(this.#source);
+    this.#objectProblems.review(coverage, now);
+    this.#controllerProblems.review(coverage, now);
+    for (const { failures } of this.followed.all()) failures.endRetries(now);
   }
 
   #buildContext({ namespaces = [], selector = "", limit }: ControllersQuery, all: readonly Finding[]): QueryContext {
@@ -183,15 +244,15 @@ export class Controllers {
     const serverProblem = outage?.until === null ? "the API server is unavailable" : lag.problem;
     const now = source.now();
     if (outage) this.#lastOutageAt = now;
+    this.#review(now);
     const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
     const links = source.digests.links();
     const types = this.followed.shown().map(({ waits }) => waits.type);
-    const { items, unconfirmed: unconfirmedLeases = [], knownUntil: leasesKnownUntil = now } = source.leases();
+    const { items: leases, knownUntil: leasesKnownUntil = now } = source.leases();
     const evidence = {
       links,
       types,
-      leases: [...items, ...unconfirmedLeases],
-      unconfirmedLeases,
+      leases,
       leasesKnownUntil,
       workloads: this.followed.workloads,
       causes: new RootCauses(all),
@@ -229,20 +290,4 @@ function mayLackPermission({ workload, resources: types, status, findingAt }: Co
 
 function rank({ status }: ControllerView): number {
   return CONTROLLER_STATUSES.indexOf(status);
-}
-
-/** Reports that Leases cannot be read. That is serious if a controller looks uninstalled, because it may have stopped instead. */
-function unreadLeases({ problem }: KnownLeases, views: readonly ControllerView[]): readonly Unread[] {
-  if (problem === undefined) return [];
-  const required = views.some(({ finding }) => finding?.cause === "not-installed");
-  const message = `cannot determine which controllers have a leader: ${problem}`;
-  return [{ what: pluralOf(resources.leases), namespace: null, required, message }];
-}
-
-/** The user has asked for the metrics, and only they can show a stuck worker. */
-function unreadMetrics({ inspection }: QueryContext): readonly Unread[] {
-  if (typeof inspection?.metrics !== "string") return [];
-  return [
-    { what: "metrics", namespace: null, required: true, message: `metrics were not read: ${inspection.metrics}` },
-  ];
 }

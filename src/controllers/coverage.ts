@@ -4,7 +4,7 @@
 // we wouldn't notice if its controller ignored an edit. The type is therefore reported as unchecked, with the reason.
 import { oneLine } from "../library/base/index.ts";
 import { isOfKubernetes } from "../library/kube/index.ts";
-import { type Digest, FIRST_SEEN, type Wait } from "../cluster/profiles/index.ts";
+import { type Digest, FIRST_SEEN, type ProfiledType, type Wait } from "../cluster/profiles/index.ts";
 import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces } from "../cluster/sources/index.ts";
 import type { ControllersReport } from "./report.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
@@ -31,9 +31,10 @@ export function checkedTypes(
 ): Pick<ControllersReport, "checked" | "unchecked"> {
   // Several controllers may share a type's objects. Look only at the default one, so that the type is listed once.
   const own = byType.filter(({ controller, waits }) => controller === waits.type.controller);
+  const undated = new Set(byType.filter((objects) => lacksTimes(objects, context)).map(({ waits }) => waits.type));
   const unchecked = sortedByType(
     others,
-    own.flatMap((objects) => whyUnselected(objects, context) ?? explainUnchecked(objects, context) ?? []),
+    own.flatMap((objects) => whyUnselected(objects, context) ?? explainUnchecked(objects, undated) ?? []),
   );
   const missing = new Set([
     ...unchecked.map(({ type }) => type),
@@ -57,28 +58,31 @@ export function whyUnselected(
   return !type.policy.isRequested ? whyNotInNamespaces(type, namespaces) : undefined;
 }
 
-function explainUnchecked(objects: ControllerObjects, context: QueryContext): Unchecked | undefined {
+function explainUnchecked(objects: ControllerObjects, undated: ReadonlySet<ProfiledType>): Unchecked | undefined {
   const { type, hasReconciled } = objects.waits;
-  if (!followsConvention(objects)) {
-    const rest =
-      hasReconciled && !isOfKubernetes(type.group) ? "new objects, work in progress and deletions" : "deletions";
-    const message = `its status does not show whether a change was seen, so only ${rest} are checked: add a profile`;
-    return { type: pluralOf(type), reason: "no-convention", message };
+  if (undated.has(type)) {
+    const message = "objects are waiting, but their managedFields do not show how long: use a sidecar or --watch";
+    return { type: pluralOf(type), reason: "no-times", message };
   }
-  if (type.policy.isRequested || !lacksTimes(objects, context)) return undefined;
-  const message = "objects are waiting, but their managedFields do not show how long: use a sidecar or --watch";
-  return { type: pluralOf(type), reason: "no-times", message };
+  if (followsConvention(objects)) return undefined;
+  const rest =
+    hasReconciled && !isOfKubernetes(type.group) ? "new objects, work in progress and deletions" : "deletions";
+  const message = `its status does not show whether a change was seen, so only ${rest} are checked: add a profile`;
+  return { type: pluralOf(type), reason: "no-convention", message };
 }
 
-function lacksTimes({ waits }: ControllerObjects, context: QueryContext): boolean {
+function lacksTimes(objects: ControllerObjects, context: QueryContext): boolean {
+  if (!context.isOnce) return false;
+  const { waits } = objects;
   const isUndatedWork = (object: Digest): boolean =>
     object.state === "active" &&
     object.work !== undefined &&
     object.work.at === undefined &&
     context.isSelected(object);
+  const goesByWork = !waits.type.policy.isRequested && followsConvention(objects);
   return (
-    context.isOnce &&
-    (waits.at(context.now).some((wait) => isUndated(wait, context)) || [...waits.objects()].some(isUndatedWork))
+    waits.at(context.now).some((wait) => isUndated(wait, context)) ||
+    (goesByWork && [...waits.objects()].some(isUndatedWork))
   );
 }
 

@@ -8,7 +8,7 @@
 //
 // Start with controllers.ts. followed/ tracks the waits, process/ finds a controller's workload and Lease, problems/
 // rates what is wrong, and causes/ explains it from pods, logs, Events, RBAC and metrics. failing/ reports the objects
-// whose status shows a failure, delays/ measures response times, and page/ renders the status page.
+// whose status shows a failure, judge.ts tells the table of problems about each row, delays/ measures response times, and page/ renders the status page.
 //
 // The sidecar keeps watching the cluster, whereas a command usually reads it once (`isOnce`).
 export {
@@ -18,13 +18,11 @@ export {
   type FailingGroupView,
   groupKeyOf,
   hasProblem,
-  isInDoubt,
   needsRepair,
 } from "./report.ts";
-export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
+export { Controllers, type ControllersOptions, type ControllersQuery, type JudgedControllers } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { routedFailingMetrics } from "./failing/metrics.ts";
-export { FailingSeries } from "./failing/series.ts";
 export { controllerMetrics } from "./metrics.ts";
 export { type ControllersState, controllersState } from "./page-state.ts";
 export { withShownName } from "./shown-name.ts";

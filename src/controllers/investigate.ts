@@ -19,13 +19,13 @@ import type { ProgramFacts } from "./causes/program.ts";
 import { sharedFailures } from "./causes/shared-failure.ts";
 import { explainNoAnswer } from "./causes/unreconciled.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
-import { lostTypeProblem, problemsOfEvidence } from "./problems/failing-program.ts";
-import { type ControllerProblem, worstOf } from "./problems/problem.ts";
-import { stopProblem, withSeverityOfCause } from "./problems/stopped-process.ts";
-import { type ExplainedProblem, needsCause, withCause } from "./problems/with-cause.ts";
+import { lostTypeProblem, problemsOfEvidence } from "./diagnoses/failing-program.ts";
+import { type ControllerProblem, worstOf } from "./diagnoses/problem.ts";
+import { stopProblem, withSeverityOfCause } from "./diagnoses/stopped-process.ts";
+import { type ExplainedProblem, needsCause, withCause } from "./diagnoses/with-cause.ts";
 import type { QueryContext, ControllerRow } from "./row.ts";
 import { writeLoop } from "../checks/index.ts";
-import { explainLoop } from "./problems/write-loop.ts";
+import { explainLoop } from "./diagnoses/write-loop.ts";
 
 /** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;

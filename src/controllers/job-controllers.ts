@@ -10,8 +10,8 @@ import { causeOfController, controllerCause, type Finding, needsAttention } from
 import { CONTROLLER_MANAGER } from "../cluster/profiles/index.ts";
 import type { ControllerView, WaitingObjectView } from "./report.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { controllerFinding, type ControllerProblem, worstOf } from "./problems/problem.ts";
-import { stopProblem } from "./problems/stopped-process.ts";
+import { controllerFinding, type ControllerProblem, worstOf } from "./diagnoses/problem.ts";
+import { stopProblem } from "./diagnoses/stopped-process.ts";
 import { describeStop, diagnose, processFacts } from "./process/diagnosis.ts";
 import { type CachedType, causeInTarget } from "./process/target-metrics.ts";
 import type { ControllerProcess } from "./process/processes.ts";

@@ -8,7 +8,6 @@ import {
   type FailingObjectView,
   groupKeyOf,
   hasProblem,
-  isInDoubt,
   needsRepair,
 } from "./report.ts";
 import { withShownName } from "./shown-name.ts";
@@ -20,6 +19,10 @@ export interface ControllersState {
     /** Worst first. */
     readonly listed: readonly PageController[];
     readonly failing: readonly PageFailingGroup[];
+    /** The first part that hasn't been read, and how many there are. It rules out an all-clear. */
+    readonly gap: { readonly message: string; readonly count: number } | null;
+    /** Only on the server: returns the rows that only the objects of one namespace give. */
+    readonly inNamespace?: (namespace: string) => readonly PageController[];
     /** What is incomplete, unless a controller's own `why` says it. */
     readonly notes: readonly string[];
     readonly coverage: TypeCoverage;
@@ -31,7 +34,12 @@ export interface ControllersState {
 export interface PageFailingGroup extends FailingGroupView {
   readonly id: string;
   readonly needsRepair: boolean;
-  readonly objects: readonly Pick<FailingObjectView, "namespace" | "name" | "since" | "message" | "next">[];
+  readonly objects: readonly Pick<
+    FailingObjectView,
+    "namespace" | "name" | "since" | "lastSeenAt" | "message" | "next"
+  >[];
+  /** How many objects match the view, but don't fit. */
+  readonly omittedMatches?: number;
 }
 
 export interface PageController extends Pick<
@@ -49,8 +57,6 @@ export interface PageController extends Pick<
   | "observations"
 > {
   readonly hasProblem: boolean;
-  /** Whether its state is unknown although its types are covered. A type that the role doesn't cover leaves no doubt. */
-  readonly isInDoubt: boolean;
   readonly usuallySeconds: number | null;
   readonly waitingObjects: readonly Omit<
     ControllerView["waitingObjects"][number],
@@ -59,42 +65,49 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-/** `forbidden` are the types that the sidecar tries to watch, but that its role doesn't cover. */
-export function controllersState(report: ControllersReport, serverLag: ServerLag): ControllersState {
-  const isServerLate = serverLag.problem !== undefined;
+/** `reportOf` returns the report about some namespaces, or all. */
+export function controllersState(
+  reportOf: (namespaces: readonly string[]) => ControllersReport,
+  serverLag: ServerLag,
+): ControllersState {
+  const report = reportOf([]);
   const { controllers, notes, unread, outage, checked, unchecked } = report;
-  const failing = pageFailingGroups(report);
+  const gaps = unread.filter(({ required }) => required);
+  const common = {
+    listed: pageControllers(report),
+    failing: pageFailingGroups(report),
+    gap: gaps[0] && !outage ? { message: gaps[0].message, count: gaps.length } : null,
+    inNamespace: (namespace: string) => pageControllers(reportOf([namespace])),
+    isServerLate: serverLag.problem !== undefined,
+  };
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
-    const coverage = typeCoverage({ checked, unchecked: unexplained });
-    const listed = controllers.map((view) =>
-      pageController(view.status === "unknown" ? { ...view, why: "" } : view, unchecked),
-    );
-    return { controllers: { listed, failing, notes, coverage, isServerLate } };
+    return { controllers: { ...common, notes, coverage: typeCoverage({ checked, unchecked: unexplained }) } };
   }
-  const coverage = typeCoverage(report);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
-  const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
-  return {
-    controllers: {
-      listed: controllers.map((view) => pageController(view, unchecked)),
-      failing,
-      notes: [...others, ...notes, ...unreadLogs(controllers)],
-      coverage,
-      isServerLate,
-    },
-  };
+  // The list of unchecked types has their messages.
+  const listed = new Set(unchecked.flatMap(({ type, reason }) => (reason === "unreadable" ? type : [])));
+  const others = unread.flatMap(({ what, message }) =>
+    listed.has(what) || said.has(message.toLowerCase()) ? [] : message,
+  );
+  const all = [...others, ...notes, ...unreadLogs(controllers)];
+  return { controllers: { ...common, notes: all, coverage: typeCoverage(report) } };
+}
+
+function pageControllers({ controllers, outage }: ControllersReport): readonly PageController[] {
+  return controllers.map((view) => pageController(outage && view.status === "unknown" ? { ...view, why: "" } : view));
 }
 
 function pageFailingGroups({ failingGroups, failingObjects }: ControllersReport): readonly PageFailingGroup[] {
   const byGroup = Map.groupBy(failingObjects, groupKeyOf);
   return failingGroups.map((group) => {
     const id = groupKeyOf(group);
-    const objects = (byGroup.get(id) ?? []).map(({ namespace, name, since, message, next }) => ({
+    const objects = (byGroup.get(id) ?? []).map(({ namespace, name, since, lastSeenAt, message, next }) => ({
       namespace,
       name,
       since,
+      ...omitUndefined({ lastSeenAt }),
       message,
       next,
     }));
@@ -112,7 +125,7 @@ function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
 }
 
 /** Drops ages and rates, which would change the state all the time. */
-function pageController(view: ControllerView, unchecked: ControllersReport["unchecked"]): PageController {
+function pageController(view: ControllerView): PageController {
   const { name, program, status, why, resources, waiting, finding, evidence, log, noLog, observations } =
     withShownName(view);
   return {
@@ -128,7 +141,6 @@ function pageController(view: ControllerView, unchecked: ControllersReport["unch
     ...(finding && omitUndefined({ log, noLog })),
     ...omitUndefined({ observations }),
     hasProblem: hasProblem(view),
-    isInDoubt: isInDoubt(view, unchecked),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {
       const { ageSeconds: _, ageUpperBoundSeconds: __, ...rest } = object;

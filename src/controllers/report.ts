@@ -128,6 +128,8 @@ export interface FailingObjectView extends ObjectName {
   /** The latest time at which the failure can have begun. */
   readonly since: string | null;
   readonly ageSeconds: number | null;
+  /** Only while its type can't be read: when it was last seen failing. */
+  readonly lastSeenAt?: string;
   readonly silencedUntil?: string;
   /** Most of its controller's objects fail the same way, so the controller's finding alerts for it. */
   readonly isOperatorProblem?: boolean;
@@ -192,16 +194,4 @@ export interface ControllerFinding extends FindingCore {
 /** Whether the controller has a finding that should raise an alert, by itself or through its cause. */
 export function hasProblem({ status, finding }: Pick<ControllerView, "status" | "finding">): boolean {
   return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
-}
-
-/** The reasons for an unchecked type that make its controller's status unknown. */
-const CAUSES_OF_UNKNOWN: ReadonlySet<Unchecked["reason"]> = new Set(["forbidden", "unreadable", "no-times"]);
-
-/**
- * Whether the controller's unknown status stands in the way of an all-clear. It doesn't if an unchecked type explains
- * it, because only the caller knows whether that type was part of the question.
- */
-export function isInDoubt({ status, resources }: ControllerView, unchecked: readonly Unchecked[]): boolean {
-  const explains = ({ type, reason }: Unchecked): boolean => CAUSES_OF_UNKNOWN.has(reason) && resources.includes(type);
-  return status === "unknown" && !unchecked.some(explains);
 }

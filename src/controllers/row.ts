@@ -2,7 +2,7 @@
 // controller reconciles, possibly of several types, with the process that runs it. controller-view.ts evaluates it.
 import type { Finding, ThresholdRules } from "../cluster/findings/index.ts";
 import type { ControllerLogs, WantedLog } from "../cluster/logs/index.ts";
-import type { Digest, ProfiledType } from "../cluster/profiles/index.ts";
+import type { ProfiledType } from "../cluster/profiles/index.ts";
 import type {
   DigestCoverage,
   DetailReader,
@@ -14,6 +14,7 @@ import type {
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import type { ControllerProcess, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
+import type { FailingObject } from "./failing/failing-object.ts";
 import type { ObjectFailures } from "./failing/object-failures.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
@@ -27,18 +28,6 @@ export interface ControllerObjects {
   readonly failures: ObjectFailures;
   /** The name of its row. Without a profile, it follows from what writes the status. */
   row: string;
-}
-
-/** A type that can no longer be listed. `former` is what we learned from its objects while it still could be. */
-export interface UnreadableObjects extends UnreadableType {
-  readonly former: FormerRow | undefined;
-}
-
-export interface FormerRow {
-  readonly name: string;
-  /** Such as `widgets.example.com`. */
-  readonly type: string;
-  readonly manager: string | undefined;
 }
 
 /** One controller in the output, with its objects and its process, before it is evaluated. */
@@ -71,7 +60,7 @@ export interface QueryContext {
   readonly isOnce: boolean;
   /** Empty means all. */
   readonly namespaces: readonly string[];
-  readonly isSelected: (object: Digest) => boolean;
+  readonly isSelected: (object: Pick<FailingObject, "metadata">) => boolean;
   readonly coverageOf: (type: ProfiledType) => DigestCoverage;
   /** The findings of the selected objects that blame a controller, including pending ones. */
   readonly findings: readonly Finding[];

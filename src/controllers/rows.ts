@@ -2,11 +2,11 @@ import { compareText, omitUndefined, oneLine } from "../library/base/index.ts";
 import { isOfKubernetes, keyOf } from "../library/kube/index.ts";
 import { shortened } from "../cluster/findings/index.ts";
 import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, type Profile } from "../cluster/profiles/index.ts";
-import { linkKey, pluralOf, whyNotInNamespaces } from "../cluster/sources/index.ts";
+import { linkKey, pluralOf, type UnreadableType, whyNotInNamespaces } from "../cluster/sources/index.ts";
 import { mayBeController } from "./process/link.ts";
 import { programOfManager, distinctWords } from "./process/names.ts";
 import type { ControllerProcess } from "./process/processes.ts";
-import type { ControllerObjects, QueryContext, ControllerRow, UnreadableObjects } from "./row.ts";
+import type { ControllerObjects, QueryContext, ControllerRow } from "./row.ts";
 
 /** The process of one type. */
 interface TypeProcess {
@@ -24,7 +24,7 @@ interface TypeProcess {
  */
 export function buildRows(
   all: readonly ControllerObjects[],
-  unreadable: readonly UnreadableObjects[],
+  unreadable: readonly UnreadableType[],
   context: QueryContext,
 ): readonly ControllerRow[] {
   const rows = new Map<string, ControllerRow>();
@@ -48,27 +48,23 @@ export function buildRows(
 }
 
 /** Adds a type whose list fails to the row that has its objects, or else to that of its workload. */
-function addUnreadable(
-  rows: Map<string, ControllerRow>,
-  { former, ...failure }: UnreadableObjects,
-  context: QueryContext,
-): void {
+function addUnreadable(rows: Map<string, ControllerRow>, failure: UnreadableType, context: QueryContext): void {
   const row =
     rows.values().find(({ byType }) => byType.some(({ waits }) => pluralOf(waits.type) === pluralOf(failure.type))) ??
-    rowOfUnreadable(rows, { ...failure, former }, context);
+    rowOfUnreadable(rows, failure, context);
   if (row) rows.set(row.name, { ...row, unreadable: [...(row.unreadable ?? []), failure] });
 }
 
 function rowOfUnreadable(
   rows: ReadonlyMap<string, ControllerRow>,
-  { type, former }: UnreadableObjects,
+  { type }: UnreadableType,
   { processes, namespaces }: QueryContext,
 ): ControllerRow | undefined {
   if (whyNotInNamespaces(type, namespaces)) return undefined;
-  const clues = { type, controller: undefined, manager: former?.manager, reporters: () => [] };
+  const clues = { type, controller: undefined, manager: undefined, reporters: () => [] };
   const process = processes.find({ clues, lastSeenAt: Number.NEGATIVE_INFINITY });
   const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
-  const name = process.workload ? freeName(process.workload.object.metadata.name, process, rows) : former?.name;
+  const name = process.workload && freeName(process.workload.object.metadata.name, process, rows);
   if (same || name === undefined) return same;
   return rows.get(name) ?? { name, program: name, byType: [], process };
 }

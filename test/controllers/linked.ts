@@ -6,6 +6,7 @@ import { allProfiles } from "../../src/cluster/profiles/index.ts";
 import type { DumpOrigin } from "../../src/cluster/sources/dump/dump.ts";
 import { DumpedDigests } from "../../src/cluster/sources/dump/dumped-digests.ts";
 import type { RbacLinks } from "../../src/cluster/sources/index.ts";
+import { Problems } from "../../src/problems/index.ts";
 import { type Json, resolveEnv } from "../../src/library/base/index.ts";
 import { groupVersionOf, type Lease } from "../../src/library/kube/index.ts";
 import { NOW } from "./small-dumps.ts";
@@ -23,7 +24,12 @@ export function linkedIn(items: readonly object[], change = (links: RbacLinks): 
   for (const json of all)
     digests.add({ file: "dump" } as DumpOrigin, { ...groupVersionOf(json.apiVersion), kind: json.kind }, json);
   const dumped = digests.list();
-  const followed = new FollowedObjects({ env: resolveEnv({}), headOf: () => undefined, onGeneration: () => {} });
+  const followed = new FollowedObjects({
+    env: resolveEnv({}),
+    headOf: () => undefined,
+    onGeneration: () => {},
+    problems: new Problems(),
+  });
   for (const { type, objects } of dumped.types)
     for (const { object } of objects.values()) followed.set(type, object, { at: NOW, isLive: false });
   const objects = followed.all().find(({ waits }) => waits.type.kind === "Widget")!;

@@ -124,18 +124,20 @@ describe("a sidecar", () => {
     expect(checked.includes(WIDGETS)).toBe(isChecked);
   });
 
-  it("says when a controller loses its row", async () => {
+  it("keeps the row of a controller whose type it may no longer read", async () => {
     await using cluster = await EmbeddedCluster.start();
     cluster.register({ ...widgets, subresources: ["status"] });
     cluster.objects.create(widgets, { metadata: { name: "a", namespace: "shop" }, status: { observedGeneration: 1 } });
     await using sidecar = await startSidecar(cluster);
-    const notesAfter = async (advance: number): Promise<readonly string[]> => {
+    const rowAfter = async (advance: number) => {
       await cluster.settle({ advance });
-      return (await sidecar.json<ControllersReport>("/api/v1/controllers")).notes;
+      const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
+      return controllers.find(({ resources }) => resources.includes("widgets.example.com"));
     };
-    expect(await notesAfter(10_000)).toEqual([]);
+    expect(await rowAfter(10_000)).toMatchObject({ status: "ok", objects: { total: 1 } });
     cluster.faults.failRequests({ match: { resource: "widgets" }, status: 403 });
     cluster.faults.breakWatches(widgets);
-    expect(await notesAfter(120_000)).toEqual([expect.stringMatching(/is no longer checked: widgets.example.com: /)]);
+    const why = expect.stringContaining("not allowed to");
+    expect(await rowAfter(120_000)).toMatchObject({ status: "unknown", why, objects: { total: 1 } });
   });
 });

@@ -24,9 +24,8 @@ function failureOfMost({ byType, process }: ProgramFacts, context: QueryContext)
   // The object that makes them the majority dates the finding.
   const deciding = members[Math.max(MIN_OBJECTS - 1, Math.floor(total / 2))];
   if (!deciding) return [];
-  const { failed: object, objects } = deciding;
-  const { type, failingSince, lastStatusAt } = objects.waits;
-  const since = failingSince.get(object.metadata.uid);
+  const { failed: object, objects, sinceMs: since } = deciding;
+  const { type, lastStatusAt } = objects.waits;
   // They may be the leftovers of an uninstalled program.
   if (since === undefined || (lastStatusAt < context.recentFrom && process.state === "unknown")) return [];
   const explanation = {
@@ -81,7 +80,7 @@ function failuresOfNewest(program: ProgramFacts, context: QueryContext): readonl
  * failed differently.
  */
 function newestFailures(
-  { waits }: ControllerObjects,
+  { waits, failures: tracked }: ControllerObjects,
   program: ProgramFacts,
   context: QueryContext,
 ): readonly ObjectFailure[] {
@@ -90,9 +89,9 @@ function newestFailures(
   const objects = [...waits.objects()].filter(context.isSelected);
   const failures = objects
     .flatMap((object): ObjectFailure | [] => {
-      const { failure: text, failureHashes: hashes, metadata } = object;
+      const { failure: text, failureHashes: hashes, failedAt } = object;
       return text
-        ? { object, text, hashes, since: waits.failingSince.get(metadata.uid) }
+        ? { object, text, hashes, since: failedAt === undefined ? undefined : tracked.sinceOf(object) }
         : (inEvents.get(object) ?? []);
     })
     .toSorted((a, b) => createdAt(b.object) - createdAt(a.object));

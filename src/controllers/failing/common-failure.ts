@@ -3,7 +3,7 @@
 import { isOfKubernetes } from "../../library/kube/index.ts";
 import { type Digest, failAlike } from "../../cluster/profiles/index.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
-import type { TrackedFailure } from "./object-failures.ts";
+import { isSuperseded, type TrackedFailure } from "./object-failures.ts";
 import { finishedTestOf } from "./finished.ts";
 
 /** Fewer objects can share a message by chance. */
@@ -11,22 +11,29 @@ export const MIN_OBJECTS = 3;
 
 export interface CommonFailure {
   /** The oldest failure first. */
-  readonly members: readonly (TrackedFailure & { readonly objects: ControllerObjects })[];
+  readonly members: readonly (TrackedFailure & {
+    readonly objects: ControllerObjects;
+    readonly sinceMs: number | undefined;
+  })[];
   /** How many objects could have failed. */
   readonly total: number;
 }
 
 export function findCommonFailure(
   byType: readonly ControllerObjects[],
-  { isSelected, now, recentFrom }: Pick<QueryContext, "isSelected" | "now" | "recentFrom">,
+  { isSelected, recentFrom }: Pick<QueryContext, "isSelected" | "recentFrom">,
 ): CommonFailure | undefined {
   const errors = byType.flatMap((objects) => {
-    const own = objects.failures.at(now).filter(({ failed }) => failed.failedAt !== undefined && isSelected(failed));
+    const own = objects.failures
+      .all()
+      .filter((one) => one.failed.failedAt !== undefined && isSelected(one.failed) && !isSuperseded(one));
     const isFinished = finishedTestOf(objects);
     // What may be a run that failed long ago says nothing about its controller today.
     const isOver = (object: Digest): boolean =>
       isFinished(object) || (object.mayHaveEnded === true && (object.failedAt ?? 0) < recentFrom);
-    return own.flatMap((one) => (isOver(one.failed) ? [] : { ...one, objects }));
+    return own.flatMap((one) =>
+      isOver(one.failed) ? [] : { ...one, objects, sinceMs: objects.failures.sinceOf(one.object) },
+    );
   });
   if (errors.length < MIN_OBJECTS) return undefined;
   const total = byType.reduce((sum, objects) => sum + countLive(objects, isSelected), 0);

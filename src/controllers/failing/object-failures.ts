@@ -1,9 +1,10 @@
-// Remembers which custom objects of one type are failing, and since when.
+// Tells the table of problems what each change to a custom object shows, and keeps the evidence of its failure.
 //
-// Flux sets Ready=Unknown during each retry, and Ready=False with a new time after it. Going by the object alone, an
-// object that has failed all day would never have done so for more than ten minutes. So a failure lasts through a retry,
-// for as long as one may take.
+// Flux sets Ready=Unknown during each retry, and Ready=False with a new time after it. A retry is neither a success nor
+// a new failure, so the failure lasts through it, for as long as one may take.
 import type { Digest, ObjectArrival } from "../../cluster/profiles/index.ts";
+import type { Problems, ProblemSubject } from "../../problems/index.ts";
+import type { FailingObject } from "./failing-object.ts";
 
 /** How long a retry may take if the object has no timeout, and the slack beyond a timeout. */
 const RETRY_MS = 5 * 60_000;
@@ -12,71 +13,103 @@ const SLACK_MS = 60_000;
 export interface TrackedFailure {
   /** Its current state. */
   readonly object: Digest;
-  /** The last state in which it was failing, which is `object` unless a retry is under way. */
+  /** The last state in which it was failing. That's `object`, unless we've seen the failure that a retry follows. */
   readonly failed: Digest;
-  /** Wall time in milliseconds. Undefined if neither the object nor a watch shows it. */
-  readonly sinceMs: number | undefined;
-  /** Only during a retry: if it hasn't failed by then, it's ordinary work. */
-  readonly untilMs?: number;
+  /** Only during a retry: if it hasn't failed by then, it's ordinary work. Wall time in milliseconds. */
+  readonly untilMs?: number | undefined;
+  /** We didn't see the failure begin, so it may be older than the object says. */
+  readonly mayBeOlder: boolean;
 }
 
 export class ObjectFailures {
   /** By UID. */
   readonly #failures: Map<string, TrackedFailure> = new Map();
+  readonly #problems: Problems<FailingObject>;
+  readonly #parts: readonly string[];
   readonly #isOnce: boolean;
 
-  constructor(isOnce: boolean) {
+  /** `resource` is the objects' type, such as `widgets.example.com`. */
+  constructor(problems: Problems<FailingObject>, resource: string, isOnce: boolean) {
+    this.#problems = problems;
+    this.#parts = [resource];
     this.#isOnce = isOnce;
+  }
+
+  subjectOf({ metadata: { uid, namespace = "" } }: Digest): ProblemSubject {
+    return { id: uid, namespace, parts: this.#parts };
+  }
+
+  set(object: Digest, { at, isLive }: ObjectArrival): void {
+    const { uid } = object.metadata;
+    // A list may come long after the retry has failed.
+    if (isLive) this.#endRetry(this.#failures.get(uid), at);
+    const known = this.#failures.get(uid);
+    const problem = this.#problems.get(uid);
+    const isTroubled = known !== undefined || (problem !== undefined && problem.state !== "recovering");
+    const earlier = known ?? { failed: object, mayBeOlder: !isLive && !problem };
+    if (showsFailure(object)) {
+      this.#reportFailure(object, at);
+      this.#failures.set(uid, { object, failed: object, mayBeOlder: earlier.mayBeOlder });
+    } else if (isTroubled && isAtWork(object)) {
+      this.#failures.set(uid, { ...earlier, object, untilMs: known?.untilMs ?? at + longestRetryMs(object) });
+    } else if (object.isStatusUnreadable) this.#failures.set(uid, { ...earlier, object });
+    else if (isTroubled) {
+      this.#failures.delete(uid);
+      this.#problems.fine(uid, at);
+    }
+  }
+
+  #reportFailure(object: Digest, at: number): void {
+    const sinceMs = object.fault?.at ?? object.failedAt ?? (this.#isOnce ? undefined : at);
+    if (sinceMs !== undefined) this.#problems.failing(this.subjectOf(object), sinceMs, at);
+  }
+
+  /** Ends the failures whose retry has become ordinary work, if we would have seen it fail. */
+  endRetries(now: number): void {
+    for (const failure of this.#failures.values())
+      if (failure.untilMs !== undefined && this.#problems.canSee(this.subjectOf(failure.object)))
+        this.#endRetry(failure, now);
+  }
+
+  #endRetry(failure: TrackedFailure | undefined, now: number): void {
+    if (failure?.untilMs === undefined || now < failure.untilMs) return;
+    this.#failures.delete(failure.object.metadata.uid);
+    this.#problems.fine(failure.object.metadata.uid, failure.untilMs);
+  }
+
+  /** Forgets the evidence, but says nothing about the problem: the object may only have moved to another controller. */
+  forget(uid: string): void {
+    this.#failures.delete(uid);
   }
 
   get isEmpty(): boolean {
     return this.#failures.size === 0;
   }
 
-  set(object: Digest, { at }: ObjectArrival, earlierMs: number | undefined): void {
-    const { uid } = object.metadata;
-    const known = this.#lasting(uid, at);
-    if (isFailing(object)) {
-      const ownMs = object.fault?.at ?? object.failedAt ?? (this.#isOnce ? undefined : at);
-      const sinceMs = known?.sinceMs ?? (ownMs === undefined ? undefined : Math.min(ownMs, earlierMs ?? ownMs));
-      this.#failures.set(uid, { object, failed: object, sinceMs });
-    } else if (known && object.work && object.state === "active") {
-      const untilMs = at + (object.work.timeoutMs ?? RETRY_MS) + SLACK_MS;
-      this.#failures.set(uid, { untilMs, ...known, object });
-    } else if (object.isStatusUnreadable) this.#failures.set(uid, { object, failed: object, sinceMs: undefined });
-    else this.#failures.delete(uid);
+  all(): readonly TrackedFailure[] {
+    return [...this.#failures.values()];
   }
 
-  #lasting(uid: string, now: number): TrackedFailure | undefined {
-    const known = this.#failures.get(uid);
-    return now < (known?.untilMs ?? Infinity) ? known : undefined;
-  }
-
-  remove(uid: string): void {
-    this.#failures.delete(uid);
-  }
-
-  /** Moves the start of a failure back to when an earlier sidecar saw it begin. */
-  backdate(uid: string, sinceMs: number): void {
-    const known = this.#failures.get(uid);
-    if (known?.sinceMs !== undefined && sinceMs < known.sinceMs) this.#failures.set(uid, { ...known, sinceMs });
-  }
-
-  /** Includes those that don't count right now, but whose age continues if they fail again. */
-  all(): Iterable<TrackedFailure> {
-    return this.#failures.values();
-  }
-
-  /** Leaves out objects that are being deleted, and those whose spec has changed since they failed, which may be the fix. */
-  at(now: number): readonly TrackedFailure[] {
-    return [...this.#failures.values()].filter(({ object, failed, untilMs = Infinity }) => {
-      const isEdited = failed.fault?.isOutdated === true || object.wanted !== failed.wanted;
-      return now < untilMs && object.deletedAt === undefined && !isEdited;
-    });
+  /** Wall time in milliseconds. Undefined if the object isn't failing, or if nothing shows since when. */
+  sinceOf({ metadata: { uid } }: Digest): number | undefined {
+    return this.#failures.has(uid) ? this.#problems.get(uid)?.sinceMs : undefined;
   }
 }
 
+function isAtWork({ work, state }: Digest): boolean {
+  return work !== undefined && state === "active";
+}
+
+function longestRetryMs({ work }: Digest): number {
+  return (work?.timeoutMs ?? RETRY_MS) + SLACK_MS;
+}
+
+/** Whether the object is being deleted, or its spec has changed since it failed, which may be the fix. */
+export function isSuperseded({ object, failed }: TrackedFailure): boolean {
+  return object.deletedAt !== undefined || failed.fault?.isOutdated === true || object.wanted !== failed.wanted;
+}
+
 /** Recordings of 0.9.0 have a message, but no `fault`. */
-function isFailing({ fault, failure }: Digest): boolean {
+export function showsFailure({ fault, failure }: Digest): boolean {
   return fault !== undefined || failure !== undefined;
 }

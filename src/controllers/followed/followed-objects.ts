@@ -7,13 +7,15 @@ import {
   type ObjectArrival,
   type ProfiledType,
 } from "../../cluster/profiles/index.ts";
-import { type DigestObserver, linkKey, pluralOf, type ObjectToConfirm } from "../../cluster/sources/index.ts";
+import { type DigestObserver, pluralOf, type ObjectToConfirm } from "../../cluster/sources/index.ts";
+import type { Problems } from "../../problems/index.ts";
+import type { FailingObject } from "../failing/failing-object.ts";
 import { ObjectFailures } from "../failing/object-failures.ts";
 import { assess, rateLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { objectText } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
-import type { ControllerObjects, FormerRow } from "../row.ts";
+import type { ControllerObjects } from "../row.ts";
 import { Waits } from "./waits.ts";
 import { WriteLoops } from "./write-loops.ts";
 
@@ -21,6 +23,8 @@ interface FollowedOptions extends ResponseTimesOptions {
   readonly thresholds?: ThresholdRules | undefined;
   /** The source reads the objects only once. */
   readonly isOnce?: boolean;
+  /** Is told which objects are failing. */
+  readonly problems: Problems<FailingObject>;
 }
 
 /** The limit of controllers per type. Objects can name theirs, as a pod names its scheduler, and names become labels of metrics. */
@@ -42,11 +46,7 @@ export class FollowedObjects implements DigestObserver {
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
   /** The errors that controllers report about themselves in objects, by API group, then by UID. */
   readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
-  /** The rows of types that the source no longer delivers, by `linkKey`. An entry ends when its type comes back. */
-  readonly formerRows: Map<string, FormerRow> = new Map();
   readonly #lastWrites: Map<ProfiledType, number> = new Map();
-  /** When an earlier sidecar saw objects begin to fail, by UID, until we see them ourselves. */
-  readonly #earlierFailures: Map<string, number> = new Map();
 
   constructor(options: FollowedOptions) {
     this.#options = options;
@@ -56,7 +56,6 @@ export class FollowedObjects implements DigestObserver {
   /** Starts to follow a type. Its controller is known from then on, even without objects. */
   addType(type: ProfiledType): void {
     this.#objectsOf(type, type.controller);
-    this.formerRows.delete(linkKey(type));
     // From now on, the deletion of its workload is noticed.
     this.workloads.named(type.profile.workload);
   }
@@ -64,9 +63,6 @@ export class FollowedObjects implements DigestObserver {
   removeType(type: ProfiledType): void {
     const all = type.profile.replicas === undefined ? [] : (this.#byType.get(type)?.values() ?? []);
     for (const { waits } of all) for (const object of waits.objects()) this.workloads.forget(object);
-    const own = this.#byType.get(type)?.get(type.controller);
-    if (own && own.waits.size > 0)
-      this.formerRows.set(linkKey(type), { name: own.row, type: pluralOf(type), manager: own.waits.stats.manager });
     this.#byType.delete(type);
     this.#lastWrites.delete(type);
     const reports = this.#reports.get(type.group);
@@ -80,12 +76,11 @@ export class FollowedObjects implements DigestObserver {
     // An object can change its controller, such as to the garbage collector and back.
     for (const other of (old ? undefined : this.#byType.get(type)?.values()) ?? []) {
       other.waits.remove(uid, undefined, observation);
-      other.failures.remove(uid);
+      other.failures.forget(uid);
     }
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
-    failures.set(object, observation, this.#earlierFailures.get(uid));
-    this.#earlierFailures.delete(uid);
+    failures.set(object, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     const writtenAt = observation.isLive ? observation.at : lastWriteOf(object);
@@ -99,25 +94,10 @@ export class FollowedObjects implements DigestObserver {
     for (const { waits, loops, failures } of this.#byType.get(type)?.values() ?? []) {
       waits.remove(uid, observation.isLive ? object : undefined, observation);
       loops.remove(uid);
-      failures.remove(uid);
+      failures.forget(uid);
     }
+    this.#options.problems.gone(uid);
     if (type.profile.replicas !== undefined) this.workloads.remove(object);
-  }
-
-  /** Returns when the failures began whose objects no longer show it, by UID. A restart would lose these times. */
-  failureStarts(): ReadonlyMap<string, number> {
-    const all = this.all().flatMap(({ failures }) => [...failures.all()]);
-    const own = all.flatMap(({ object, sinceMs = Infinity }) =>
-      sinceMs < (object.fault?.at ?? Infinity) ? [[object.metadata.uid, sinceMs] as const] : [],
-    );
-    return new Map([...this.#earlierFailures, ...own]);
-  }
-
-  /** Takes over a result of `failureStarts` from an earlier sidecar. */
-  adoptFailureStart(uid: string, sinceMs: number): void {
-    const known = this.all().find(({ waits }) => waits.get(uid));
-    if (known) known.failures.backdate(uid, sinceMs);
-    else this.#earlierFailures.set(uid, sinceMs);
   }
 
   /** Returns the labels of the namespaces that were read, by name. */
@@ -144,12 +124,15 @@ export class FollowedObjects implements DigestObserver {
     return [...this.#lastWrites].filter(([, writtenAt]) => writtenAt >= time).map(([type]) => type);
   }
 
-  /** Whether nothing waits, loops or is refused. */
+  /** Returns the types of a row in which something waits, loops, fails or is refused. */
+  troubledTypes(row: string, now: number): readonly string[] {
+    const troubled = this.all().filter((objects) => objects.row === row && hasTrouble(objects, now));
+    return troubled.map(({ waits }) => pluralOf(waits.type));
+  }
+
+  /** Whether no row has a troubled type. */
   isQuiet(now: number): boolean {
-    return this.all().every(
-      ({ waits, loops }) =>
-        waits.at(now).length + loops.at(now).length + waits.refused.size + waits.failingSince.size === 0,
-    );
+    return this.all().every((objects) => !hasTrouble(objects, now));
   }
 
   /** Whether a loop would reach a threshold between these wall times. */
@@ -208,11 +191,15 @@ export class FollowedObjects implements DigestObserver {
         row: controller,
         waits,
         loops: new WriteLoops(),
-        failures: new ObjectFailures(this.#options.isOnce ?? false),
+        failures: new ObjectFailures(this.#options.problems, pluralOf(type), this.#options.isOnce ?? false),
       };
       return objects;
     });
   }
+}
+
+function hasTrouble({ waits, loops, failures }: ControllerObjects, now: number): boolean {
+  return !failures.isEmpty || waits.refused.size + waits.at(now).length + loops.at(now).length > 0;
 }
 
 function lastWriteOf({ specWrite, otherWrite }: Digest): number {

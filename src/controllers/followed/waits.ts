@@ -85,11 +85,6 @@ export class Waits {
   readonly stats: ResponseStats;
   /** The objects whose conditions quote a refusal of the API server, by UID. */
   readonly refused: Map<string, Digest> = new Map();
-  /**
-   * Since when each object has been reporting an error, by UID. We keep our own time, because each retry may renew the
-   * times in the object.
-   */
-  readonly failingSince: Map<string, number> = new Map();
   readonly #listener: WaitsListener;
   readonly #surroundings: WaitsContext;
   readonly #entries: Map<string, TrackedObject> = new Map();
@@ -137,7 +132,7 @@ export class Waits {
     const old = known?.object;
     entry.object = object;
     this.#entries.set(uid, entry);
-    this.#noteErrors(object);
+    this.#noteRefusal(object);
     this.#usesFinalizer ||= object.hasFinalizer;
     const need = this.isPaused(object) ? undefined : awaitedReconcile(object);
     if (old) this.#compare(entry, old, need, observation);
@@ -158,7 +153,6 @@ export class Waits {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
     this.refused.delete(uid);
-    this.failingSince.delete(uid);
     if (!entry || !last) return;
     const { deletedAt, hasFinalizer } = entry.object;
     if (deletedAt !== undefined && hasFinalizer) this.stats.addDeletion(observation.at - deletedAt);
@@ -188,12 +182,10 @@ export class Waits {
     return waitsAmong([...entries], this.size, { ...controller, ...others }, now);
   }
 
-  #noteErrors(object: Digest): void {
+  #noteRefusal(object: Digest): void {
     const { uid } = object.metadata;
     if (object.refusal) this.refused.set(uid, object);
     else this.refused.delete(uid);
-    if (object.failedAt !== undefined) this.failingSince.set(uid, this.failingSince.get(uid) ?? object.failedAt);
-    else if (!object.work) this.failingSince.delete(uid);
   }
 
   #compare(entry: TrackedObject, old: Digest, need: AwaitedReconcile | undefined, observation: ObjectArrival): void {

@@ -1,9 +1,11 @@
 import {
   age,
   badge,
+  clockText,
   command,
   type Content,
   html,
+  isFiltered,
   type Page,
   type PageState,
   pluralize,
@@ -17,6 +19,8 @@ import { failingMatcher } from "./search.ts";
 type FailingObjectsPage = Page<PageState & ControllersState>;
 
 const ID = "objects";
+/** How many objects of a group the overview lists. */
+const FIRST_OBJECTS = 10;
 
 /** The status page's list of failing objects. It only takes room while there are any. */
 export const failingObjectsSection: Section<FailingObjectsPage["state"]> = {
@@ -32,10 +36,25 @@ export const failingObjectsSection: Section<FailingObjectsPage["state"]> = {
         id: `${ID}/${group.id}`,
         list: ID,
         matches: (page) => group.objects.some(failingMatcher(page, group)),
+        filtered: (page) => summaryOf(matchingPart(page, group)),
       })),
+  counters({ controllers }) {
+    const groups = controllers.failing.filter(({ needsRepair }) => needsRepair);
+    const count = groups.reduce((sum, group) => sum + group.count, 0);
+    const tone = groups.some(({ state }) => state === "critical") ? "critical" : "warning";
+    const types = new Set(groups.map(({ resource }) => resource)).size;
+    return count > 0 ? [[ID, "Failing objects", count, tone, `of ${pluralize(types, "type")}`]] : [];
+  },
   unknowns: ({ controllers }) =>
     controllers.failing.filter(({ state, silencedUntil }) => state === "unknown" && !silencedUntil).map(summaryOf),
 };
+
+/** Returns the group as it would be with only the objects that match the view. */
+function matchingPart(page: Pick<Page, "view">, group: PageFailingGroup): PageFailingGroup {
+  if (!isFiltered(page.view)) return group;
+  const objects = group.objects.filter(failingMatcher(page, group));
+  return { ...group, objects, count: objects.length + (group.omittedMatches ?? 0) };
+}
 
 function summaryOf({ kind, count, reason, state, objects: [first] }: PageFailingGroup): Summary {
   const subject = count === 1 && first ? `${kind} ${nameOf(first)}` : pluralize(count, `${kind} object`);
@@ -43,7 +62,7 @@ function summaryOf({ kind, count, reason, state, objects: [first] }: PageFailing
   return {
     tone: state === "critical" ? state : "warning",
     headline: `${subject} ${verb} failing: ${reason}`,
-    why: first?.message ?? "",
+    why: [first?.message, first?.lastSeenAt && `(last seen at ${first.lastSeenAt})`].filter(Boolean).join(" "),
     next: first?.next[0],
     since: first?.since ?? null,
     more: () => html`<a href="?show=${ID}">All failing objects</a>`,
@@ -55,21 +74,23 @@ function nameOf({ namespace, name }: PageFailingGroup["objects"][number]): strin
 }
 
 function renderFailing(page: FailingObjectsPage): Content {
-  const rows = page.state.controllers.failing.flatMap((group) => {
-    const { kind, resource, reason, state, count, silencedUntil, needsRepair } = group;
-    const objects = group.objects.filter(failingMatcher(page, group));
-    const [first] = objects;
-    if (!first) return [];
+  const isMain = page.view.show === ID || isFiltered(page.view);
+  const rows = page.state.controllers.failing.flatMap((whole) => {
+    const { kind, resource, reason, state, count, silencedUntil, needsRepair, objects } = matchingPart(page, whole);
+    if (objects.length === 0) return [];
     const tone = needsRepair ? (state === "critical" ? state : "warning") : "calm";
-    const items = objects.map(
-      (one) =>
-        html`<li><b>${nameOf(one)}</b>, for ${age(one.since, page.now)}${one.message && `: ${one.message}`}</li>`,
-    );
-    const unlisted = count - group.objects.length;
+    const items = objects.slice(0, isMain ? undefined : FIRST_OBJECTS).map((one, index) => {
+      const seen = one.lastSeenAt && html`, last seen at ${clockText(one.lastSeenAt, page.now)} UTC`;
+      return html`<li><b>${nameOf(one)}</b>, for ${age(one.since, page.now)}${seen}${one.message && `: ${one.message}`}${(isMain || index === 0) && command(page, one.next[0]?.command)}</li>`;
+    });
+    const unlisted = count - items.length;
+    const advice = isMain
+      ? "Use the filter to find one."
+      : html`<a href="?show=${ID}">Show more, with their commands</a>.`;
     return html`<tr><td><b>${kind}</b> ${badge(tone, silencedUntil ? "silenced" : state)}<span class="under">${resource}</span></td>
       <td data-label="Reason">${reason}</td><td class="num" data-label="Objects">${count}</td></tr>
       <tr class="tell"><td colspan="3"><ul class="after">${items}</ul>
-      ${unlisted > 0 && html`<p class="after">And ${unlisted} more. Use the filter to find one.</p>`}${command(page, first.next[0]?.command)}</td></tr>`;
+      ${unlisted > 0 && html`<p class="after">And ${unlisted} more. ${advice}</p>`}</td></tr>`;
   });
   return section(
     page,

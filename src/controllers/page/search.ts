@@ -7,6 +7,8 @@ import { isStopped, ruledOutLines } from "./stopped.ts";
 /** The length of each list of objects. */
 const MAX_OBJECTS = 10;
 const MAX_GROUPS = 50;
+/** The groups of failing objects share this room, but each has at least `MAX_OBJECTS`. */
+const MAX_FAILING = 100;
 
 type ObjectOnPage = PageController["waitingObjects" | "loops"][number];
 
@@ -29,21 +31,39 @@ export function failingMatcher(
     isInNamespace(page, namespace) && matches(page, `${kind} ${namespace}/${name}`, resource, reason, state, message);
 }
 
-/** Limits each controller's objects, and each group of failing ones. Returns the same object if everything fits. */
+/** Whether a controller has objects in several namespaces, so that its row depends on the selected one. */
+function spansNamespaces({ waitingObjects, loops }: PageController): boolean {
+  return new Set([...waitingObjects, ...loops].map(({ namespace }) => namespace)).size > 1;
+}
+
+/**
+ * Limits each controller's objects and each group of failing ones, and makes a row describe only the objects in the
+ * selected namespace. Returns the same object if the view makes no difference.
+ */
 export function cutControllers(all: ControllersState["controllers"], view: View): ControllersState["controllers"] {
-  const lists = [
-    ...all.listed.flatMap(({ waitingObjects, loops }) => [waitingObjects, loops]),
-    all.failing,
-    ...all.failing.map(({ objects }) => objects),
-  ];
-  if (lists.every(({ length }) => length <= MAX_OBJECTS)) return all;
+  const room = Math.max(MAX_OBJECTS, Math.floor(MAX_FAILING / all.failing.length));
+  const hasSpanning = all.listed.some(spansNamespaces);
+  const lists = all.listed.flatMap(({ waitingObjects, loops }) => [waitingObjects, loops]);
+  const fits =
+    lists.every(({ length }) => length <= MAX_OBJECTS) &&
+    all.failing.length <= MAX_GROUPS &&
+    all.failing.every(({ objects }) => objects.length <= room);
+  if (fits && !hasSpanning) return all;
   const failing = firstAndWanted(all.failing, MAX_GROUPS, (group) =>
     group.objects.some(failingMatcher({ view }, group)),
-  ).map((group) => ({
-    ...group,
-    objects: firstAndWanted(group.objects, MAX_OBJECTS, failingMatcher({ view }, group)),
-  }));
-  const listed = all.listed.map((controller) => {
+  ).map((group) => {
+    const isWanted = failingMatcher({ view }, group);
+    const objects = firstAndWanted(group.objects, room, isWanted);
+    return {
+      ...group,
+      objects,
+      omittedMatches: group.objects.filter(isWanted).length - objects.filter(isWanted).length,
+    };
+  });
+  const narrowed = hasSpanning && view.namespace !== "" ? all.inNamespace?.(view.namespace) : undefined;
+  const listed = all.listed.map((whole) => {
+    const own = spansNamespaces(whole) ? narrowed?.find(({ name }) => name === whole.name) : undefined;
+    const controller = own && own.waiting + own.loops.length > 0 ? own : whole;
     const isWanted = objectMatcher({ view }, controller);
     return {
       ...controller,

@@ -44,14 +44,12 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
   problems: ({ controllers }) => problemsOf(controllers.listed.filter(({ hasProblem }) => hasProblem)),
-  unknowns: ({ controllers }) =>
-    controllers.listed
-      .filter(({ isInDoubt }) => isInDoubt)
-      .map(({ name, why }) => ({
-        tone: "warning",
-        headline: `Stalewatch cannot determine whether controller ${name} is working`,
-        why,
-      })),
+  unknowns({ controllers: { gap } }) {
+    if (!gap) return [];
+    const more = gap.count > 1 ? `, and ${pluralize(gap.count - 1, "other part")} can't be checked either` : "";
+    const why = `${gap.message.charAt(0).toUpperCase()}${gap.message.slice(1)}${more}.`;
+    return [{ tone: "warning", headline: "Stalewatch cannot determine whether all controllers are working", why }];
+  },
   counters({ controllers: { listed } }) {
     const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
     const unknown = listed.filter(({ status }) => status === "unknown").length;

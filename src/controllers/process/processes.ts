@@ -50,8 +50,6 @@ interface ProcessWithRole {
 
 interface ProcessSources {
   readonly leases: readonly DeepReadonly<Lease>[];
-  /** Those of `leases` that had expired, and can no longer be read. */
-  readonly unconfirmedLeases?: readonly DeepReadonly<Lease>[];
   /** A renewal after this time may be missing from `leases`. */
   readonly leasesKnownUntil: number;
   readonly workloads: Workloads;
@@ -130,8 +128,7 @@ export class Processes {
       if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
       const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
       const process = this.#judge(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
-      const isLeaderUnknown = process.state === "running" && process.isLeaderUnknown === true;
-      return process.stoppedAt === undefined && !isLeaderUnknown ? [] : { ...process, workload, isNamed: false };
+      return process.stoppedAt === undefined ? [] : { ...process, workload, isNamed: false };
     });
   }
 
@@ -217,18 +214,13 @@ export class Processes {
     return this.#judgeWithoutHeldLease(lease, workload, wanted);
   }
 
-  /** An expired Lease only proves that there's no leader while we can still list Leases. */
   #judgeWithoutHeldLease(
     lease: DeepReadonly<Lease> | undefined,
     workload: AppsWorkload | undefined,
     wanted: ProcessQuery,
   ): ProcessState {
     const withoutLeader = lease && this.#withoutLeader(lease, workload, wanted);
-    const isLeaderUnknown =
-      withoutLeader !== undefined && this.#evidence.unconfirmedLeases?.some((one) => one === lease) === true;
-    if (withoutLeader && !isLeaderUnknown) return withoutLeader;
-    const state: ProcessState = workload ? judgeWorkload(workload, wanted) : { state: "unknown" };
-    return isLeaderUnknown && state.state !== "not-running" ? { ...state, isLeaderUnknown } : state;
+    return withoutLeader ?? (workload ? judgeWorkload(workload, wanted) : { state: "unknown" });
   }
 
   #withoutLeader(

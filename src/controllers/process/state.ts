@@ -14,8 +14,6 @@ export type ProcessState =
 
 /** Nothing shows that the process has stopped although it should run. */
 interface WithoutStop {
-  /** Its Lease had expired when it could last be read, and may have a new holder by now. */
-  readonly isLeaderUnknown?: boolean;
   readonly stoppedAt?: undefined;
   readonly leaseFinding?: undefined;
 }

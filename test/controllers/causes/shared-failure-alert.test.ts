@@ -41,9 +41,10 @@ describe("objects that fail alike", () => {
       value: undefined,
       samples: values.join(" "),
     }));
+    // The failure in minute 5 continues the one in minute 1.
     const labels = { alertname: "StalewatchControllerNotAnswering", severity: "warning" };
     expect(firedAlerts(ruleFile({}), series, minutes)).toMatchObject([
-      { labels, from: 7, until: 26, wasInterrupted: false },
+      { labels, from: 6, until: 26, wasInterrupted: false },
     ]);
   });
 });

@@ -1,3 +1,4 @@
+import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { renderFailingObjects } from "../../../src/cli/tables/failing-objects.ts";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
@@ -12,6 +13,8 @@ const thresholds = [{ check: "object-failing", ages: { warningMs: 10 * 60_000 } 
 
 let cluster: EmbeddedCluster;
 let sidecar: Rig;
+
+const withoutPort = (lines) => lines.map((line) => line.replace(/sidecar="[^"]*"/, ""));
 
 beforeEach(async () => {
   cluster = await EmbeddedCluster.start();
@@ -114,6 +117,100 @@ describe("a failing object", () => {
     set("shop/api", "Unknown/Progressing");
     await wait(7);
     expect(await states()).toEqual([]);
+  });
+
+  it.each([
+    [4, ["api warning"]],
+    [6, ["api pending"]],
+  ])("that works for %i minutes in between is then %j", async (minutes, expected) => {
+    await start();
+    set("shop/api", "False/BuildFailed");
+    await wait(11);
+    set("shop/api", "True");
+    await wait(minutes);
+    expect(await states()).toEqual([]);
+    set("shop/api", "False/BuildFailed");
+    await wait(0.1);
+    expect(await states()).toEqual(expected);
+  });
+
+  it("keeps its alert and its team in a new pod that can't read it, and never saves its message", async () => {
+    const stateConfigMap = { namespace: "default", name: "state" };
+    cluster.objects.create(resources.configMaps, { metadata: stateConfigMap });
+    cluster.objects.create(resources.namespaces, { metadata: { name: "shop", labels: { team: "sales" } } });
+    await start({ stateConfigMap, ownerLabels: ["team"] });
+    set("shop/api", "False/BuildFailed");
+    await wait(11);
+    set("shop/young", "False/BuildFailed");
+    await wait(1);
+    const before = await series("object_alert_");
+    await sidecar.stop();
+    const [packed] = Object.values(cluster.objects.get(resources.configMaps, stateConfigMap).binaryData);
+    expect(gunzipSync(Buffer.from(packed, "base64")).toString()).not.toMatch(/hunter|young/);
+    const fault = cluster.faults.failRequests({ match: { resource: "widgets" }, status: 500 });
+    await start({ stateConfigMap, ownerLabels: ["team"] });
+    await wait(20);
+    expect(withoutPort(await series("object_alert_"))).toEqual(withoutPort(before));
+    expect((await report()).failingObjects).toMatchObject([{ name: "api", lastSeenAt: expect.any(String) }]);
+    cluster.objects.delete(widgets, "shop/api");
+    set("shop/young", "Unknown/Progressing");
+    fault.stop();
+    await wait(2);
+    set("shop/young", "False/BuildFailed");
+    await wait(0.1);
+    expect(await states()).toEqual(["young warning"]);
+  });
+
+  it("stays failing during a retry that a restart or an unreadable type interrupts", async () => {
+    const stateDir = folderOf({});
+    await start({ stateDir });
+    set("shop/api", "False/BuildFailed");
+    await wait(11);
+    set("shop/api", "Unknown/Progressing");
+    await sidecar.stop();
+    await start({ stateDir });
+    await wait(2);
+    expect((await report()).failingObjects).toMatchObject([{ state: "warning", reason: "BuildFailed" }]);
+    cluster.faults.failRequests({ match: { resource: "widgets" }, status: 500 });
+    cluster.faults.breakWatches(widgets);
+    await wait(10);
+    expect(await states()).toEqual(["api warning"]);
+  });
+
+  it("is dated by its Event if the sidecar didn't see it begin", async () => {
+    const firstTimestamp = rfc3339(cluster.clock.now());
+    await wait(60);
+    set("shop/api", "False/BuildFailed");
+    set("shop/new", "False/BuildFailed");
+    const { uid } = cluster.objects.get(widgets, "shop/api").metadata;
+    const involvedObject = { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "api", uid };
+    const times = { count: 7, firstTimestamp, lastTimestamp: rfc3339(cluster.clock.now()) };
+    const metadata = { namespace: "shop", name: "api.1" };
+    cluster.objects.create(resources.events, {
+      metadata,
+      involvedObject,
+      type: "Warning",
+      reason: "BuildFailed",
+      ...times,
+    });
+    await start();
+    await wait(0.2);
+    await states();
+    await wait(0.2);
+    expect(await states()).toEqual(["api warning", "new pending"]);
+  });
+
+  it.each([
+    [500, "unknown"],
+    [403, "fine"],
+  ])("may be hidden while its type's requests fail with %i: %s", async (status, conclusion) => {
+    set("shop/api", "True");
+    await start();
+    cluster.faults.failRequests({ match: { resource: "widgets" }, status });
+    cluster.faults.breakWatches(widgets);
+    await wait(0.5);
+    expect((await report()).conclusion).toBe(conclusion);
+    expect((await sidecar.get("status", "/")).body).toContain(`data-conclusion="${conclusion}"`);
   });
 
   it("doesn't count once its spec has changed, while it's silenced, or during its deletion", async () => {
