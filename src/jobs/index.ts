@@ -10,6 +10,8 @@
 //   shares with its pods' names.
 // - A "lookup" is an uncached list that a check needs, such as a Job's Events. A "gap" says why its result is missing.
 // - An "observed state" has no timestamp in the API, so its age counts from when Stalewatch first saw it.
+export { withOpenAlerts } from "./alerts/open-alerts.ts";
+export type { WorkloadAlert } from "./alerts/workload-alert.ts";
 export { CachedCounts } from "./cached-counts.ts";
 export type { CronJobView, JobsReport, JobsQuery, JobView, PodView, PendingProblem } from "./report.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";
@@ -18,7 +20,7 @@ export type { CheckOptions } from "./evaluation/evaluator.ts";
 export type { LiveOptions } from "./evaluation/namespace-evaluators.ts";
 export { LiveEvaluation } from "./evaluation/live.ts";
 export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
-export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
+export { evaluateCronJobs, evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
 export { Triage } from "./evaluation/triage.ts";
 export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
@@ -26,5 +28,3 @@ export { alertInfo, alertSinceWith, findingLabelsWith, jobsMetrics } from "./met
 export { isMissing } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
 export { lastPodIn } from "./last-events.ts";
-export type { SavedState } from "./state/format.ts";
-export type { StateOwner } from "./state/saved-states.ts";

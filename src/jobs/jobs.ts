@@ -8,6 +8,7 @@ import { blamesController, type Finding } from "../cluster/findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../cluster/objects/index.ts";
 import { reportFrom, countsPods, type ObjectSource, type Unread, type UnreadParts } from "../cluster/sources/index.ts";
 import type { JobsReport, JobsQuery } from "./report.ts";
+import type { WorkloadAlert } from "./alerts/workload-alert.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
@@ -75,10 +76,10 @@ export class Jobs {
   }
 
   /** Returns what the status page shows about Jobs. Visits no healthy Job. */
-  pageState(findings: readonly Finding[]): JobsState {
+  pageState(findings: readonly Finding[], alerts: readonly WorkloadAlert[]): JobsState {
     const unread = this.#unread().list();
     return {
-      findings: pageFindings(findings, this.#evaluation.alerts?.()),
+      findings: pageFindings(findings, alerts),
       jobs: {
         objects: countObjects(this.#source, []),
         notes: this.#source.describe().outage ? [] : this.#notes().slice(0, 10),

@@ -1,8 +1,7 @@
 // Groups findings into the problems of the status page.
 //
 // If 30 CronJobs can't pull the same image, that's one problem. Otherwise a workload has one per check, as it has one
-// alert per check, and a symptom joins its root cause. The page must agree with the alerts, so an alert that is still
-// firing keeps its problem even while a replacement Job runs and there is no finding.
+// alert per check, and a symptom joins its root cause.
 import { alertedCheckOf, checks, isAboutRun } from "../checks/index.ts";
 import {
   alertedCause,
@@ -11,8 +10,6 @@ import {
   causeLabel,
   changesExitCode,
   type Finding,
-  kubectl,
-  parseWorkloadKey,
   raisesAlert,
   rfc3339,
   suspectedCause,
@@ -25,16 +22,13 @@ import {
   type PageProblem,
   type ProblemList,
 } from "../cluster/findings/page/index.ts";
+import { type AlertsByWorkload, problemKey } from "./alerts/open-alerts.ts";
 import type { WorkloadAlert } from "./alerts/workload-alert.ts";
-
-type AlertsByWorkload = ReadonlyMap<string, readonly WorkloadAlert[]>;
 
 /** Returns all problems, in the order of `stalewatch jobs`. `listed` must be sorted worst first, then oldest first. */
 export function pageFindings(listed: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
   const byWorkload = Map.groupBy(alerts, ({ workload }) => workload);
-  const findings = [...listed, ...createStandIns(byWorkload, listed)].toSorted(
-    (a, b) => byStatus(a, b) || byTrouble(a, b),
-  );
+  const findings = listed.toSorted((a, b) => byStatus(a, b) || byTrouble(a, b));
   const lone = withLoneCause(findings);
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
@@ -65,20 +59,13 @@ export function pageFindings(listed: readonly Finding[], alerts: readonly Worklo
     omitted: 0,
     omittedMatches: 0,
     totals,
+    inNamespace: (namespace) =>
+      pageFindings(
+        listed.filter(({ object }) => object.namespace === namespace),
+        alerts,
+      ).problems,
     checks: Object.fromEntries(used.map(({ id, explanation, healthyCase }) => [id, { explanation, healthyCase }])),
   };
-}
-
-/**
- * Identifies a problem of a workload. A later phase is the same problem: its alert is covered by the first phase's, or
- * that one quotes it.
- */
-function problemKey(workload: string, check: string, alerts: AlertsByWorkload): string {
-  const own = alerts.get(workload) ?? [];
-  const alert =
-    own.find((one) => one.check === check) ?? own.find(({ finding }) => finding && alertedCheckOf(finding) === check);
-  const first = own.find(({ name, coveredBy }) => name === alert?.coveredBy && coveredBy === "") ?? alert;
-  return `${workload}/${first?.check ?? check}`;
 }
 
 /** A cause such as an image belongs in its workload's row, unless it affects other workloads too, or has an alert of its own. */
@@ -88,50 +75,6 @@ function withLoneCause(findings: readonly Finding[]): ReadonlySet<Finding> {
     ({ cause }) => cause,
   );
   return new Set([...byCause.values()].filter((all) => new Set(all.map(workloadKeyOf)).size === 1).flat());
-}
-
-/**
- * Returns a stand-in finding for each alert that is still firing but has no finding to show, because a new Job has
- * replaced the one that was in trouble.
- */
-function createStandIns(alerts: AlertsByWorkload, listed: readonly Finding[]): readonly Finding[] {
-  const shown = new Set(
-    listed
-      .filter((finding) => isUrgent({ list: pickList(finding) }))
-      .map((finding) => problemKey(workloadKeyOf(finding), alertedCheckOf(finding), alerts)),
-  );
-  return [...alerts.values()].flat().flatMap((alert) => {
-    if (alert.coveredBy !== "" || shown.has(`${alert.workload}/${alert.check}`)) return [];
-    if (!alert.finding) return retryFinding(alert);
-    return alert.finding.state === "pending" ? { ...alert.finding, state: "stuck", severity: alert.severity } : [];
-  });
-}
-
-function retryFinding({ workload, check, message, sinceMs, retriedBy = "" }: WorkloadAlert): Finding {
-  const { namespace, kind, name } = parseWorkloadKey(workload);
-  const object = { apiVersion: "batch/v1", kind: "Job", namespace, name: retriedBy, uid: "" };
-  return {
-    check,
-    reason: "Failed",
-    severity: "warning",
-    state: "failed",
-    headline: "",
-    object,
-    owner: { kind, name },
-    workloadKey: workload,
-    since: rfc3339(sinceMs),
-    sinceSource: "an earlier Job that this one replaces",
-    ageSeconds: null,
-    timeline: [],
-    message,
-    evidence: [],
-    next: [
-      {
-        text: "Follow the new Job's log.",
-        command: kubectl({ metadata: object })`logs job/${retriedBy} --all-containers --tail=50`,
-      },
-    ],
-  };
 }
 
 /**

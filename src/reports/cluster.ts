@@ -9,6 +9,7 @@ import { type FollowedObjects, CommandInputs, hasProblem, LOOP_WINDOW_MS } from 
 import { cronJobTypes } from "../jobs/cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../cluster/findings/index.ts";
 import {
+  evaluateCronJobs,
   evaluateList,
   isMissing,
   type JobsEvaluation,
@@ -62,7 +63,7 @@ export async function askCluster<A>(
   const features = new Features(source, () => evaluation, { ...options, inspection, logs }, source.env);
   if (feature === "cronJobs") {
     await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
-    evaluation = (await evaluateActiveRuns(source, options)) ?? evaluation;
+    evaluation = (await evaluateActiveRuns(source, options)) ?? evaluateCronJobs(source, options);
   } else if (feature === "jobs") {
     const lookUpUntil = endOfLookups(clock, options);
     evaluation = await evaluate(source, options);
@@ -100,7 +101,7 @@ export async function askCluster<A>(
   return ask(features);
 }
 
-/** Evaluates the Jobs if a CronJob has an active one. Otherwise, or on failure, returns undefined: CronJobs are reported without it. */
+/** Evaluates the Jobs if a CronJob has an active one. Otherwise, or on failure, returns undefined. */
 async function evaluateActiveRuns(
   source: ListedSource,
   options: AskClusterOptions,
@@ -143,7 +144,7 @@ async function inspect(
   const query = { namespaces: options.namespaces, limit: 0 };
   if (named && timeoutMs !== undefined) inspection.named = new Set(named(features.controllers(query)));
   inspection.metrics = await readMetrics?.();
-  await source.readDetails(() => features.profiledControllers(query));
+  await source.readDetails(() => features.judgeControllers(query));
   if (!logs || timeoutMs === undefined) return;
   const { cluster, signal } = options;
   const logOptions = { transport: cluster.transport, clock: source.env.clock, timeoutMs, signal, now: source.now() };

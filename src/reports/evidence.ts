@@ -4,10 +4,10 @@
 // whose question is wider than the report, such as a user who may read only one namespace, adds that gap to `unread`.
 import { type Evidence, oneLine, pluralize } from "../library/base/index.ts";
 import { resources } from "../library/kube/index.ts";
-import { type ControllersReport, hasProblem, isInDoubt, needsRepair } from "../controllers/index.ts";
+import { type ControllersReport, hasProblem, needsRepair } from "../controllers/index.ts";
 import { changesExitCode } from "../cluster/findings/index.ts";
 import { pluralOf, type ReportBase } from "../cluster/sources/index.ts";
-import { type CronJobsReport, isFailing } from "../jobs/cronjobs/index.ts";
+import type { CronJobsReport } from "../jobs/cronjobs/index.ts";
 import type { JobsReport } from "../jobs/index.ts";
 
 export function jobsEvidence(report: JobsReport): Evidence {
@@ -37,7 +37,7 @@ function countUnknownJobs({ jobs, counts, evaluating = [] }: JobsReport): number
 export function cronJobsEvidence(report: CronJobsReport): Evidence {
   const { cronJobs, selector } = report;
   return {
-    hasProblem: cronJobs.some(isFailing),
+    hasProblem: cronJobs.some(({ problem }) => problem !== undefined),
     unknowns: [
       // Without Jobs, the results of runs are unknown.
       ...gapsIn(report, pluralOf(cronJobs.length > 0 ? resources.jobs : resources.cronJobs)),
@@ -48,13 +48,11 @@ export function cronJobsEvidence(report: CronJobsReport): Evidence {
 }
 
 export function controllersEvidence(report: ControllersReport): Evidence {
-  const { controllers, failingGroups, selector, unchecked } = report;
-  const unknown = controllers.filter((row) => isInDoubt(row, unchecked));
+  const { controllers, failingGroups, selector } = report;
   return {
     hasProblem: controllers.some(hasProblem) || failingGroups.some(needsRepair),
     unknowns: [
       ...gapsIn(report),
-      ...(report.outage ? [] : unknown.map(({ name, why }) => oneLine(`controller ${name}: ${why}`))),
       ...failingGroups
         .filter(({ state, silencedUntil }) => state === "unknown" && silencedUntil === undefined)
         .map(({ kind, count }) =>

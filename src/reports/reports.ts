@@ -11,6 +11,7 @@ import {
   type ControllersOptions,
   type ControllersQuery,
   type ControllerView,
+  type JudgedControllers,
   type ProgramMetrics,
 } from "../controllers/index.ts";
 import { CronJobs, type CronJobsReport } from "../jobs/cronjobs/index.ts";
@@ -34,6 +35,8 @@ import {
   type JobsReport,
   type JobsEvaluation,
   type JobsQuery,
+  withOpenAlerts,
+  type WorkloadAlert,
 } from "../jobs/index.ts";
 import type { WantedLog } from "../cluster/logs/index.ts";
 import { isInNamespaces, type ObjectFilter, type ObjectSource } from "../cluster/sources/index.ts";
@@ -64,7 +67,7 @@ export interface InspectOptions {
   readonly named: ((report: ControllersReport) => readonly string[]) | undefined;
 }
 
-export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs">;
+export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs" | "table">;
 
 /**
  * Builds the reports for one source. Each feature starts on first use and misses any earlier changes, so a long-running
@@ -102,9 +105,9 @@ export class Features implements ReportsWithLogs {
     return (this.#controllers ??= new Controllers(this.#source, this.#options));
   }
 
-  /** With `cached`, the counts need no visit to each Job. */
-  jobs(query: JobsQuery, cached?: CachedCounts): JobsReport {
-    return this.useJobs().report(query, this.findings({ ...query, all: true }), cached);
+  /** Only a sidecar has `alerts`, and `cached` counts that need no visit to each Job. */
+  jobs(query: JobsQuery, cached?: CachedCounts, alerts?: readonly WorkloadAlert[]): JobsReport {
+    return this.useJobs().report(query, this.findings({ ...query, all: true }, alerts), cached);
   }
 
   cronJobs(query: ObjectFilter): CronJobsReport {
@@ -113,6 +116,11 @@ export class Features implements ReportsWithLogs {
 
   controllers(query: ControllersQuery): ControllersReport {
     return this.useControllers().report(query, this.#findingsOfControllers());
+  }
+
+  /** Like `controllers`, without the coverage and the JSON of objects. */
+  judgeControllers(query: ControllersQuery): JudgedControllers {
+    return this.useControllers().judge(query, this.#findingsOfControllers());
   }
 
   /** Returns the controllers that are checked by a profile. Those of Jobs and CronJobs are checked by the findings of their objects. */
@@ -128,9 +136,12 @@ export class Features implements ReportsWithLogs {
    * Returns the findings about objects, each linked to its root cause, which may be the API server or a controller.
    * Metrics don't use these links and carry only causes among objects.
    */
-  findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
+  findings(
+    query: JobsQuery & { readonly areAged?: boolean },
+    alerts: readonly WorkloadAlert[] = [],
+  ): readonly Finding[] {
     const server = this.#server();
-    const own = this.useJobs().findings({ ...query, all: true });
+    const own = withOpenAlerts(this.useJobs().findings({ ...query, all: true }), alerts, this.#source.now());
     const seen = server ? own.map((finding) => explainByServer(finding, server)) : own;
     const linked = seen.some(mayFollowFromControlPlane) ? this.#explainByControlPlane(seen, query) : seen;
     const explained = explainByRuns(linked.map(explainByKueue)).filter(

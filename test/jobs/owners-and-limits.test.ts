@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { isBlocking, needsPerson } from "../../src/cli/wait/problems.ts";
-import { withStuckRuns } from "../../src/jobs/cronjobs/stuck-runs.ts";
+import { withFindings } from "../../src/jobs/cronjobs/findings.ts";
 import { changesExitCode } from "../../src/cluster/findings/index.ts";
 import { stalewatch } from "../cli/run-command.ts";
 import { at, CREATED, evaluateJob, job } from "../cluster/builders.ts";
@@ -38,7 +38,7 @@ describe("a Job without history", () => {
     const cronJob = { namespace, name: "export", state: "running", runs: [{ job: name, result: "running" }] };
     const owner = { kind: "CronJob", name: "export" };
     expect(
-      withStuckRuns(
+      withFindings(
         [{ key: `${namespace}/export`, status: cronJob }],
         [{ ...finding, reason, owner, mayBeHealthy: reason === "RunsLong" }],
       )[0].status.state,

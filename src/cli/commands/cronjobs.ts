@@ -24,7 +24,7 @@ export const command: Command<CronJobsSettings> = {
     ...watchFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a CronJob has failed, is stuck, has missed a run or has an invalid schedule. Otherwise exit " +
+      "exit with 10 if stalewatch jobs reports a problem with a CronJob or one of its Jobs. Otherwise exit " +
         "with 1 if the result is incomplete",
     ),
     ...cronFlags,

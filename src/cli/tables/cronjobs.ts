@@ -1,5 +1,5 @@
 import { oneLine, pluralize, type Conclusion, conclusionOf } from "../../library/base/index.ts";
-import { type CronJobsReport, type CronJobSummary, isFailing } from "../../jobs/cronjobs/index.ts";
+import { type CronJobsReport, type CronJobSummary } from "../../jobs/cronjobs/index.ts";
 import { cronJobsEvidence } from "../../reports/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
@@ -60,7 +60,7 @@ function chooseHeadline(conclusion: Conclusion, cronJobs: readonly CronJobSummar
     const why = late.length > 0 ? `: ${oneLine(late.join(", "))} may have missed a run` : "";
     return `Cannot determine whether all CronJobs are working${why}.`;
   }
-  const { length } = cronJobs.filter(isFailing);
+  const { length } = cronJobs.filter(({ problem }) => problem);
   const count = `${length} of ${pluralize(cronJobs.length, "CronJob")} ${length === 1 ? "needs" : "need"} attention`;
   return `${count}. To see what is wrong, use stalewatch jobs.`;
 }

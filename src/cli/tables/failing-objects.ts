@@ -14,10 +14,10 @@ export function renderFailingObjects({ failingObjects, failingGroups }: Report, 
   const byGroup = Map.groupBy(failingObjects, groupKeyOf);
   const paragraphs = failingGroups.slice(0, MAX_GROUPS).map((group) => {
     const shown = byGroup.get(groupKeyOf(group))?.slice(0, limit) ?? [];
-    const rows = shown.map(({ namespace, name, ageSeconds, message }) => [
+    const rows = shown.map(({ namespace, name, ageSeconds, lastSeenAt, message }) => [
       namespace ? `${namespace}/${name}` : name,
       ageSeconds === null ? "unknown" : `>=${duration(ageSeconds)}`,
-      message,
+      lastSeenAt === undefined ? message : `${message} (last seen at ${lastSeenAt})`.trim(),
     ]);
     const lines = [
       ...(rows.length > 0 ? renderTable(["NAME", "AGE", "MESSAGE"], rows).trimEnd().split("\n") : []),

@@ -1,4 +1,5 @@
-// Decides which alerts the findings raise. The Prometheus rules only select the result, and wait.
+// Decides which alerts the findings raise, and tells the table of problems. The Prometheus rules only select the result,
+// and wait.
 //
 // Suppose that a CronJob's run can't pull its image, and so blocks the following runs. That gives two findings, but the
 // second is a symptom of the first, so only the first raises an alert. When someone fixes the image, the symptom may
@@ -6,6 +7,7 @@
 //
 // This file also ends a workload's record (see evaluation/workloads.ts): once it has no finding, no alert and no
 // running replacement, and it's too late for a replacement to appear.
+import { resources } from "../../library/kube/index.ts";
 import { alertedCheckOf, alertStateOf, isAboutRun, jobFailed } from "../../checks/index.ts";
 import {
   alertedCause,
@@ -17,6 +19,8 @@ import {
   raisesAlert,
   workloadKeyOf,
 } from "../../cluster/findings/index.ts";
+import { pluralOf } from "../../cluster/sources/index.ts";
+import { atOnce, Coverage, isOpen, type ProblemEntry, type Problems } from "../../problems/index.ts";
 import {
   exists,
   hasHitDeadline,
@@ -25,20 +29,37 @@ import {
   type WorkloadRecord,
   type WorkloadRecords,
 } from "../evaluation/workloads.ts";
-import { alertNameOf, decideRunAlerts } from "./run-alerts.ts";
+import { alertNameOf, decideRunAlerts, type RaisedAlert, withStandIns } from "./run-alerts.ts";
 import { markSharedProblems } from "./shared-problems.ts";
-import type { WorkloadAlert } from "./workload-alert.ts";
+import { alertId, type WorkloadAlert } from "./workload-alert.ts";
 
 /** When a root cause ends, its symptoms stay quiet for this long, so that those that outlast it by a moment send no notification. */
 const AFTER_CAUSE_MS = 10 * 60_000;
 
+const JOBS = pluralOf(resources.jobs);
+
 export interface AlertDeciderOptions {
+  readonly problems: Problems<WorkloadAlert>;
   readonly workloads: WorkloadRecords;
+  /** Returns the resource type of a finding's object. Defaults to Jobs. */
+  readonly typeOf?: (finding: Finding) => string;
+  /** Returns the labels of `--owner-labels` that have been read, by workload. Undefined if there are none to read. */
+  readonly ownerLabels?: (() => ReadonlyMap<string, WorkloadAlert["ownerLabels"]>) | undefined;
   readonly findJob: JobFinder;
   /** Returns when a finding began, wall time in milliseconds. */
   readonly sinceMsOf: (finding: Finding) => number;
   /** When this sidecar first started, wall time in milliseconds. */
   readonly installedAt: () => number;
+}
+
+type ProblemsByWorkload = ReadonlyMap<string, readonly ProblemEntry<WorkloadAlert>[]>;
+
+interface RunsOfWorkload {
+  /** Its problems in the table. */
+  readonly known: readonly ProblemEntry<WorkloadAlert>[];
+  /** All findings about its runs, and those that raise an alert. */
+  readonly findings: readonly Finding[];
+  readonly raising: readonly Finding[];
 }
 
 /**
@@ -54,18 +75,69 @@ export class AlertDecider {
     this.#options = options;
   }
 
-  /** `findings` include the pending ones. */
-  decide(findings: readonly Finding[], now: number): readonly WorkloadAlert[] {
-    const { workloads } = this.#options;
+  /** Returns the open alerts. `findings` include the pending ones. */
+  decide(findings: readonly Finding[], now: number, coverage: Coverage = new Coverage([])): readonly WorkloadAlert[] {
+    const { problems, workloads, installedAt } = this.#options;
+    problems.review(coverage, now);
     for (const [key, ms] of this.#lastCaused) if (now - ms >= AFTER_CAUSE_MS) this.#lastCaused.delete(key);
+    const earlier = Map.groupBy(problems.all(), ({ detail }) => detail?.workload ?? "");
     const byWorkload = Map.groupBy(findings, workloadKeyOf);
-    for (const { key } of workloads.all()) byWorkload.getOrInsertComputed(key, () => []);
+    for (const key of [...workloads.all().map((record) => record.key), ...earlier.keys()])
+      byWorkload.getOrInsertComputed(key, () => []);
     const alerts = [...byWorkload].flatMap(([key, own]) => {
       const raising = own.filter((finding) => this.#raises(finding, own, now));
       const single = raising.filter((finding) => !sharesAlert(finding)).map((finding) => this.#alertOf(finding));
-      return [...single, ...this.#alertsOfRuns(key, own.filter(isAboutRun), raising.filter(sharesAlert), now)];
+      const known = earlier.get(key) ?? earlier.get(workloads.get(key)?.formerKey ?? key) ?? [];
+      const runs = { known, findings: own.filter(isAboutRun), raising: raising.filter(sharesAlert) };
+      return [...single, ...this.#alertsOfRuns(key, runs, now)];
     });
-    return markSharedProblems(alerts, workloads, this.#options.installedAt());
+    const holding = this.#report(markSharedProblems(alerts, installedAt()), earlier, now);
+    this.#endOthers(holding, now);
+    return problems
+      .all()
+      .filter(isOpen)
+      .flatMap((problem) => {
+        const { detail, sinceMs, seenMs } = problem;
+        return withStandIns({ ...detail, sinceMs, ...(seenMs < now && { lastSeenMs: seenMs }) });
+      });
+  }
+
+  /** Tells the table that these alerts hold, and returns their IDs. */
+  #report(alerts: readonly WorkloadAlert[], earlier: ProblemsByWorkload, now: number): ReadonlySet<string> {
+    const { problems, typeOf = () => JOBS, ownerLabels: readLabels } = this.#options;
+    const labels = alerts.length > 0 ? readLabels?.() : undefined;
+    const holding = new Set<string>();
+    for (const alert of alerts) {
+      const { workload, finding, severity, sinceMs } = alert;
+      const id = alertId(alert);
+      // While a Job is being replaced, there's briefly no object to read the labels from.
+      const ownerLabels = labels?.get(workload) ?? earlier.get(workload)?.at(-1)?.detail?.ownerLabels;
+      const subject = {
+        id,
+        namespace: parseWorkloadKey(workload).namespace,
+        parts: [finding ? typeOf(finding) : JOBS],
+      };
+      problems.failing(subject, sinceMs, now, { thresholds: atOnce(severity), detail: { ...alert, ownerLabels } });
+      holding.add(id);
+    }
+    return holding;
+  }
+
+  #endOthers(holding: ReadonlySet<string>, now: number): void {
+    const { problems } = this.#options;
+    for (const problem of problems.all()) {
+      if (holding.has(problem.id) || this.#isUnseen(problem)) continue;
+      if (problem.detail?.phase) problems.fine(problem.id, now);
+      else problems.gone(problem.id);
+    }
+  }
+
+  /**
+   * A finding stays until an evaluation removes it, so its absence is evidence. That doesn't hold after a restart, until
+   * the workload's objects have been read and evaluated.
+   */
+  #isUnseen(problem: ProblemEntry<WorkloadAlert>): boolean {
+    return problem.isRestored && !this.#options.problems.canSee(problem);
   }
 
   /**
@@ -100,22 +172,20 @@ export class AlertDecider {
     };
   }
 
-  #alertsOfRuns(
-    key: string,
-    findings: readonly Finding[],
-    raising: readonly Finding[],
-    now: number,
-  ): readonly WorkloadAlert[] {
-    const { workloads, sinceMsOf, installedAt } = this.#options;
-    const installedMs = installedAt();
-    const record = workloads.get(key) ?? (raising.length > 0 ? workloads.set({ key, alerts: [] }) : undefined);
-    if (!record) return [];
+  #alertsOfRuns(key: string, { known, findings, raising }: RunsOfWorkload, now: number): readonly WorkloadAlert[] {
+    const { problems, workloads, sinceMsOf, installedAt } = this.#options;
+    const earlier = known.flatMap(raisedAlertOf);
+    const record = workloads.get(key) ?? (raising.length + earlier.length > 0 ? workloads.set({ key }) : undefined);
+    const subject = { id: key, namespace: parseWorkloadKey(key).namespace, parts: [JOBS] };
+    if (!record || (findings.length === 0 && known.some((problem) => this.#isUnseen(problem)))) return [];
     const isReplacementActive = this.#isReplacementActive(record);
-    const alerts = decideRunAlerts(record, { findings, raising, isReplacementActive, sinceMsOf, installedMs, now });
-    const hasFinding = findings.some(({ severity, laterSuccess }) => severity !== "info" && laterSuccess === undefined);
-    const mayBeReplaced = record.alerts.length > 0 || now - (record.latest?.seenMs ?? 0) <= REPLACED_WITHIN_MS;
-    if (!hasFinding && !isReplacementActive && !mayBeReplaced) workloads.delete(key);
-    return alerts;
+    const facts = { earlier, findings, raising, isReplacementActive, sinceMsOf, installedMs: installedAt(), now };
+    const { holding, ended } = decideRunAlerts(record, facts);
+    for (const { id, detail } of known)
+      if (detail?.phase && ended.some(({ check }) => check === detail.check)) problems.gone(id);
+    const isNeeded = isReplacementActive || earlier.length > ended.length || mayFailAgain(record, findings, now);
+    if (!isNeeded && problems.canSee(subject)) workloads.delete(key);
+    return holding;
   }
 
   #isReplacementActive({ key, inherited }: WorkloadRecord): boolean {
@@ -123,6 +193,18 @@ export class AlertDecider {
     const job = this.#options.findJob({ namespace: parseWorkloadKey(key).namespace, name: inherited.job });
     return exists(inherited, job) && Boolean(job?.status.active);
   }
+}
+
+/** Whether a run has a problem, or was seen so recently that its replacement may still come. */
+function mayFailAgain({ latest }: WorkloadRecord, findings: readonly Finding[], now: number): boolean {
+  const hasFinding = findings.some(({ severity, laterSuccess }) => severity !== "info" && laterSuccess === undefined);
+  return hasFinding || now - (latest?.seenMs ?? 0) <= REPLACED_WITHIN_MS;
+}
+
+function raisedAlertOf({ sinceMs, detail }: ProblemEntry<WorkloadAlert>): RaisedAlert | [] {
+  if (!detail?.phase) return [];
+  const { name, check, isShared, phase } = detail;
+  return { ...phase, name, check, sinceMs, isShared };
 }
 
 /**

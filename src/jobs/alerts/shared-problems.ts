@@ -4,30 +4,22 @@
 // So the first subject keeps its alert, and those that fail in the same way while it lasts share a second one. The choice
 // is made once for each alert, because moving it later would look like a repair.
 import type { Finding } from "../../cluster/findings/index.ts";
-import type { WorkloadRecords } from "../evaluation/workloads.ts";
 import type { WorkloadAlert } from "./workload-alert.ts";
 
 /** Reasons that only say that a Job has failed, and not why. */
 const UNEXPLAINED: ReadonlySet<string> = new Set(["Error", "BackoffLimitExceeded", "Failed", "PodFailed"]);
 
-export function markSharedProblems(
-  alerts: readonly WorkloadAlert[],
-  workloads: WorkloadRecords,
-  installedMs: number,
-): readonly WorkloadAlert[] {
+export function markSharedProblems(alerts: readonly WorkloadAlert[], installedMs: number): readonly WorkloadAlert[] {
   const seen = new Set<string>();
-  const shared = new Set<WorkloadAlert>();
-  for (const alert of alerts.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
+  const marked = new Map<WorkloadAlert, WorkloadAlert>();
+  for (const alert of alerts.filter(({ phase }) => phase).toSorted((a, b) => a.sinceMs - b.sinceMs)) {
     const { workload, check, finding, sinceMs } = alert;
-    const raised = workloads.get(workload)?.alerts.find((other) => other.check === check);
-    if (!raised || alert.severity !== "warning" || alert.cause !== "") continue;
-    const isComparable = finding && !UNEXPLAINED.has(finding.reason) && sinceMs >= installedMs;
+    const isComparable = finding !== undefined && !UNEXPLAINED.has(finding.reason) && sinceMs >= installedMs;
     const problem = `${ownerKeyOf(workload)} ${check} ${finding && describeProblem(finding)}`;
-    raised.isShared ??= isComparable === true && seen.has(problem);
+    marked.set(alert, { ...alert, isShared: alert.isShared ?? (isComparable && seen.has(problem)) });
     if (isComparable) seen.add(problem);
-    if (raised.isShared) shared.add(alert);
   }
-  return alerts.map((alert) => (shared.has(alert) ? { ...alert, isShared: true } : alert));
+  return alerts.map((alert) => marked.get(alert) ?? alert);
 }
 
 /** Returns the key whose parts are the alert's labels. */

@@ -2,7 +2,7 @@
 //
 // Suppose that an hourly CronJob's 09:00 run doesn't start. After a short grace period, it counts in `missedRuns`, and
 // once the checks would report it, the state becomes `missed`. No event announces either change, so each summary comes
-// with `changesAt`, the time at which the caller must compute it again. stuck-runs.ts adds the `stuck` state.
+// with `changesAt`, the time at which the caller must compute it again. findings.ts adds the `stuck` state.
 import { silenceOf } from "../../checks/index.ts";
 import type { CheckId } from "../../cluster/findings/index.ts";
 import { type Finding, rfc3339 } from "../../cluster/findings/index.ts";
@@ -60,6 +60,8 @@ export interface CronJobSummary {
   readonly runs: readonly CronJobRun[];
   /** Only if runs are known to be stuck: how many, and the finding of the worst one. */
   readonly stuckRuns?: Pick<Finding, "check" | "reason" | "message"> & { readonly count: number; readonly job: string };
+  /** Only if it needs attention: the check of the worst finding about it or its Jobs. */
+  readonly problem?: CheckId;
   /** A run is late, but an edit or the controller's time zone may explain that. */
   readonly undecided?: true;
   /** An annotation on the CronJob silences the check that reports its state. */
@@ -74,11 +76,6 @@ const CHECKS: Partial<Record<CronJobSummary["state"], CheckId>> = {
   missed: "run-overdue",
   failed: "job-failed",
 };
-
-/** Whether the CronJob needs attention. `stuckRuns` already leaves out silenced runs. */
-export function isFailing({ state, silenced, stuckRuns }: CronJobSummary): boolean {
-  return (state in CHECKS && !silenced) || stuckRuns !== undefined;
-}
 
 interface SummarizedCronJob {
   readonly status: CronJobSummary;

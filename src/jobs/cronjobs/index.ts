@@ -6,4 +6,3 @@
 export type { CronJobSummary } from "./cronjob-summary.ts";
 export { CronJobs, type CronJobsReport, cronJobTypes } from "./cronjobs.ts";
 export { cronJobMetrics } from "./metrics.ts";
-export { isFailing } from "./cronjob-summary.ts";

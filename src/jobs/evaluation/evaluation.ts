@@ -1,6 +1,5 @@
 import type { DeepReadonly, Job, KubeObject } from "../../library/kube/index.ts";
 import type { UnreadParts } from "../../cluster/sources/index.ts";
-import type { WorkloadAlert } from "../alerts/workload-alert.ts";
 import type { Findings } from "./open-findings.ts";
 
 /** The results of the checks on a source. `LiveEvaluation` implements it for watches, `OfflineEvaluation` for lists and files. */
@@ -14,7 +13,5 @@ export interface JobsEvaluation {
   addUnread?(unread: UnreadParts): void;
   /** Returns the Jobs that have no finding, and whose evaluation waits for a lookup. */
   heldBack?(): readonly DeepReadonly<KubeObject>[];
-  /** Returns the alerts that the findings raise. Only a process that exports metrics knows them. */
-  readonly alerts?: () => readonly WorkloadAlert[];
   notes?(): readonly string[];
 }

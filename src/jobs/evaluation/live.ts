@@ -1,11 +1,13 @@
-import { type Env, pauseUntilTick, Supervisor } from "../../library/base/index.ts";
+import { collectGauges, type Env, pauseUntilTick, Supervisor } from "../../library/base/index.ts";
 import type { ControllerStatus } from "../../library/controller/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject, resources } from "../../library/kube/index.ts";
-import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../cluster/sources/index.ts";
+import type { OwnerDiscovery, SourceTask, Unread, UnreadParts, WatchedSource } from "../../cluster/sources/index.ts";
 import { jobFailed, silenceOf } from "../../checks/index.ts";
 import { isDeleting } from "../../cluster/objects/index.ts";
+import { Coverage, ProblemTable } from "../../problems/index.ts";
 import type { WorkloadAlert } from "../alerts/workload-alert.ts";
 import { publishAlerts } from "../alerts/publish.ts";
+import { stateLoaded } from "../metrics.ts";
 import { SavedStates } from "../state/saved-states.ts";
 import { StateConfigMap } from "../state/state-config-map.ts";
 import { StateFile } from "../state/state-file.ts";
@@ -29,6 +31,13 @@ import type { JobFinder } from "./workloads.ts";
 /** How often to check whether the namespace of a deleted, failed Job has itself been deleted or silenced. */
 const NAMESPACE_CHECK_MS = 30_000;
 
+const UNREAD_STATE: Unread = {
+  what: "saved state",
+  namespace: null,
+  required: true,
+  message: "the sidecar has not read its ConfigMap yet, which may have the failures of deleted Jobs",
+};
+
 /**
  * Keeps the findings for a watched cluster up to date. The caller runs its `tasks`.
  *
@@ -39,22 +48,25 @@ const NAMESPACE_CHECK_MS = 30_000;
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
   readonly tasks: readonly SourceTask[];
+  /** Brings the Jobs' problems in the table up to date, and returns their open alerts. */
   readonly alerts: () => readonly WorkloadAlert[];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
   readonly #stores: readonly (StateFile | StateConfigMap)[];
   /** One per namespace, or one for all. */
   readonly #evaluators: readonly NamespaceEvaluator[];
+  /** Those that have evaluated their first lists. */
+  readonly #evaluated: Set<NamespaceEvaluator> = new Set();
 
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(source: WatchedSource, options: LiveOptions, env: Env) {
     const { client, namespaces } = source;
-    const { stateDir, stateConfigMap, ownerLabels: keys = [] } = options;
+    const { stateDir, stateConfigMap, ownerLabels: keys = [], table = new ProblemTable() } = options;
     this.#source = source;
     const findings = (this.findings = new Findings(env, options.thresholds, env.clock.now()));
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
-    const savedStates = stateDir !== undefined || stateConfigMap ? new SavedStates() : undefined;
+    const savedStates = stateDir !== undefined || stateConfigMap ? new SavedStates(table, env.clock) : undefined;
     const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
       this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
     const namespaceReader = new NamespaceReader({ client, namespaces, env });
@@ -75,8 +87,20 @@ export class LiveEvaluation implements JobsEvaluation {
     };
     const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
     const { logLineOf, location } = options;
-    this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf, location, env });
+    const coverage = (): Coverage => this.#coverage();
+    this.alerts = publishAlerts({
+      table,
+      coverage,
+      findings,
+      findJob,
+      ownerLabels,
+      savedStates,
+      logLineOf,
+      location,
+      env,
+    });
     this.#stores = savedStates ? this.#openStores(savedStates, options, env) : [];
+    collectGauges(env.meter, "state", (set) => set(stateLoaded, {}, Number(this.isStateLoaded)));
     const followNamespaces: SourceTask["run"] = async ({ signal }) => {
       while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))
         this.#forgetDeleted(namespaceReader, env.clock.now());
@@ -85,10 +109,33 @@ export class LiveEvaluation implements JobsEvaluation {
     this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...this.#stores];
   }
 
+  /** Whether the problems of an earlier process are in the table. The file has them whenever it has anything. */
+  get isStateLoaded(): boolean {
+    const hasFile = this.#stores.some((store) => store instanceof StateFile && store.hasRestored);
+    return hasFile || this.#stores.every((store) => store instanceof StateFile || store.isLoaded);
+  }
+
+  /** A Job has only been seen once it has been evaluated, which takes its pods and its lookups too. */
+  #coverage(): Coverage {
+    const { gaps } = this.#source.unread();
+    const unevaluated = this.#evaluators.flatMap((evaluator) => {
+      const { namespace, group, evaluation } = evaluator;
+      if (this.#evaluated.has(evaluator)) return [];
+      const caches = [...group.informers()].filter(
+        ({ resource }) => resource === resources.jobs || resource === resources.pods,
+      );
+      const isWaiting = (evaluation.jobs?.withoutResult().length ?? 0) > 0 || evaluator.owners?.isBusy === true;
+      if (!caches.every((cache) => cache.hasSynced()) || !hasEvaluatedFirstLists(evaluator) || isWaiting)
+        return { namespace };
+      this.#evaluated.add(evaluator);
+      return [];
+    });
+    return new Coverage([...gaps, ...unevaluated]);
+  }
+
   /** The file comes first, because it has more of each text than the ConfigMap. */
   #openStores(states: SavedStates, options: LiveOptions, env: Env): readonly (StateFile | StateConfigMap)[] {
     const { stateDir, stateConfigMap: ref, ownerLabels = [], thresholds = [] } = options;
-    if (options.alsoSaves) states.add(options.alsoSaves);
     const texts = {
       labelKeys: [...ownerLabels, ...thresholds.flatMap(({ labels }) => labels?.keys ?? [])],
       messageOf: ({ metadata }: DeepReadonly<Job>) => this.findings.of(resources.jobs).get(keyOf(metadata))?.message,
@@ -128,6 +175,7 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   addUnread(unread: UnreadParts): void {
+    if (!this.isStateLoaded) unread.add(UNREAD_STATE);
     this.#lookups.addUnread(unread);
     for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
     for (const job of this.#jobEvaluators().flatMap((evaluator) => evaluator.withoutResult()))

@@ -14,13 +14,14 @@ import {
   type WatchedResource,
   type WatchedSource,
 } from "../../cluster/sources/index.ts";
+import type { ProblemTable } from "../../problems/index.ts";
 import type { CheckOptions } from "./evaluator.ts";
 import type { FindingLog } from "./finding-log.ts";
 import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerLabels } from "./owner-labels.ts";
 import { EvaluationControllers, type EvaluationControllersOptions } from "./reconcilers.ts";
-import type { SavedStates, StateOwner } from "../state/saved-states.ts";
+import type { SavedStates } from "../state/saved-states.ts";
 
 export interface LiveOptions
   extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluationControllersOptions, "keepsDeletedFailures" | "triage"> {
@@ -31,8 +32,8 @@ export interface LiveOptions
   readonly stateDir?: string;
   /** An existing ConfigMap that keeps the same across pods. Defaults to none. */
   readonly stateConfigMap?: ObjectRef | undefined;
-  /** Another part of the sidecar whose memory goes into the saved state. */
-  readonly alsoSaves?: StateOwner;
+  /** Gets the alerts, and is saved with all its other problems. Defaults to a new one. */
+  readonly table?: ProblemTable;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
   readonly ownerLabels?: readonly string[];
   /** See `AlertSeriesOptions`. Defaults to none. */
@@ -52,6 +53,7 @@ export interface EvaluatorParts {
 
 /** Evaluates one namespace, or all. */
 export interface NamespaceEvaluator {
+  readonly namespace: string | undefined;
   readonly group: ControllerGroup;
   readonly evaluation: EvaluationControllers;
   /** Undefined if only given types are evaluated. */
@@ -109,7 +111,7 @@ export function namespaceEvaluators(
     const owners = discoverOwners
       ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, isCacheNameTaken, onFound, env })
       : undefined;
-    return { group, evaluation, owners };
+    return { namespace, group, evaluation, owners };
   });
 }
 
@@ -135,7 +137,10 @@ function controllerName(plural: string, namespace: string, index: number): strin
 }
 
 /** Whether startup is over: every cache has synced or failed, and every listed object has been evaluated. */
-export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
+export function hasEvaluatedFirstLists({
+  group,
+  evaluation,
+}: Pick<NamespaceEvaluator, "group" | "evaluation">): boolean {
   const informers = [...group.informers()];
   if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
   const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
@@ -155,7 +160,10 @@ export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEval
 }
 
 /** Whether the work queues still hold objects of the first lists. */
-export function isEvaluatingFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
+export function isEvaluatingFirstLists({
+  group,
+  evaluation,
+}: Pick<NamespaceEvaluator, "group" | "evaluation">): boolean {
   return group.status().controllers.some(({ resource, queue, reconciles, load }) => {
     const done = totalOf(reconciles);
     return queue.depth > 0 && done < load.objects - evaluation.growthOf(resource);

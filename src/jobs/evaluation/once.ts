@@ -89,6 +89,17 @@ export async function evaluateList(
   return evaluation;
 }
 
+/** Evaluates the listed CronJobs and their runs without pods or lookups, which only matter while a run is active. */
+export function evaluateCronJobs(source: ListedSource, checks: CheckOptions): JobsEvaluation {
+  const types = evaluatedTypes([]).filter(
+    ({ resource }) => resource === resources.jobs || resource === resources.cronJobs,
+  );
+  const options = { ...checksOf(checks), types, hasUnreadPods: () => true, once: true };
+  const evaluation = new OfflineEvaluation(source.snapshot, options);
+  evaluation.evaluateAll(source.now());
+  return evaluation;
+}
+
 /**
  * Evaluates Leases on their own. Without other objects, only the control plane's Leases can have findings, because
  * those always need a leader.

@@ -33,7 +33,7 @@ import {
 } from "../../cluster/objects/index.ts";
 import { MIN_CAUSE_MS } from "./workloads.ts";
 
-/** Limits of the maps, a few megabytes each. What was used longest ago is forgotten first. */
+/** Limits of the maps, a few megabytes each. */
 const MAX_FAILURES = 5_000;
 const MAX_KEPT = 2_000;
 
@@ -163,16 +163,28 @@ export class RunMemory {
     const programUntilMs = this.#keepsDeleted ? Number.POSITIVE_INFINITY : failedMs + BY_PROGRAM_MS;
     if (now > programUntilMs && !hasTtl(job)) return undefined;
     this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + INFO_AFTER_MS, programUntilMs });
-    const [oldest] = this.#kept.size > MAX_KEPT ? this.#kept.keys() : [];
-    if (oldest !== undefined) this.#kept.delete(oldest);
-    return oldest;
+    return this.#kept.size > MAX_KEPT ? this.#makeRoom() : undefined;
+  }
+
+  /**
+   * Forgets an old Job in the namespace that has the most, so that a mass failure only displaces its own. One that still
+   * exists goes first, because its finding doesn't need this memory yet.
+   */
+  #makeRoom(): string | undefined {
+    const byNamespace = Map.groupBy(this.#kept.values(), ({ job }) => job.metadata.namespace);
+    const largest = byNamespace.values().reduce((a, b) => (b.length > a.length ? b : a));
+    const older = largest.slice(0, Math.ceil(largest.length / 2));
+    const evicted = older.find(({ job }) => !isDeleting(job)) ?? older[0];
+    const key = keyOf((evicted as KeptJob).job.metadata);
+    this.#kept.delete(key);
+    return key;
   }
 
   /** Keeps the failure of a Job that exists, whoever deletes it. */
   keep(job: DeepReadonly<Job>): void {
     const key = keyOf(job.metadata);
     // Replay it at the time of its failure, or it would be too old to keep.
-    if (this.#kept.size < MAX_KEPT) this.observeJob(job, finishedSince(job)?.sinceMs ?? 0);
+    this.observeJob(job, finishedSince(job)?.sinceMs ?? 0);
     const kept = this.#kept.get(key);
     if (kept?.job.metadata.uid === job.metadata.uid) kept.outlivesDeletion = true;
   }

@@ -59,28 +59,11 @@ export interface JobTrouble {
   readonly repairedMs?: number | undefined;
 }
 
-/** An alert that a workload has raised. */
-export interface RaisedAlert {
-  readonly name: string;
-  readonly check: CheckId;
-  /** The check that explains it. That differs from `check` for a later phase, such as the deadline that a stuck run hits. */
-  readonly cause: CheckId;
-  readonly sinceMs: number;
-  /** The message of the latest finding from its own check. */
-  message: string;
-  /** Whether it began while other work of its owner or name had the same problem. Undefined until that's decided. */
-  isShared?: boolean;
-  /** When a finding last showed its cause. */
-  seenMs: number;
-  /** A finding that alerts as another check, such as `crash-loop`, also has an alert of its own, for users who have muted this one. */
-  standIns: readonly Pick<RaisedAlert, "name" | "check">[];
-}
-
 /** The current trouble of a workload. All times are wall time in milliseconds. */
 export interface WorkloadRecord {
   readonly key: string;
-  /** In the order in which they were raised. */
-  alerts: readonly RaisedAlert[];
+  /** The key under which 0.8.0 saved this record and its alerts. */
+  readonly formerKey?: string;
   /** The latest trouble, when it was last seen, and when its Job was created. */
   latest?: (JobTrouble & { readonly seenMs: number; readonly createdMs?: number }) | undefined;
   /** The trouble that a replacement has taken over. `job` and `uid` are those of the replacement. */
@@ -206,7 +189,7 @@ export class WorkloadRecords {
     if (!isTrouble(finding, now)) return;
     const key = workloadKeyOf(finding);
     const { name: job, uid } = finding.object;
-    const record = this.get(key) ?? this.#inheritSaved(key, uid) ?? this.set({ key, alerts: [] });
+    const record = this.get(key) ?? this.#inheritSaved(key, uid) ?? this.set({ key });
     if (!isNews(finding, record)) return;
     const { latest, deadlines = [] } = record;
     const isRecent = latest !== undefined && (latest.uid === uid || now - latest.seenMs <= REPLACED_WITHIN_MS);
@@ -222,7 +205,7 @@ export class WorkloadRecords {
     const saved = this.#records.peek(key.split("/", 3).join("/"));
     if (!saved || (saved.latest?.uid !== uid && saved.inherited?.uid !== uid)) return undefined;
     this.delete(saved.key);
-    return this.set({ ...saved, key });
+    return this.set({ ...saved, key, formerKey: saved.key });
   }
 
   /** Call this for a Job without a finding. A pod that runs ends a wait, but does not show that the failures of earlier Jobs are over. */

@@ -63,9 +63,29 @@ function textOf(problem: PageProblem): string {
     .join(" ");
 }
 
+/** Whether a problem has objects in several namespaces, so that what it shows depends on the selected one. */
+export function spansNamespaces({ finding, members }: PageProblem): boolean {
+  return members.some(({ namespace }) => namespace !== finding.object.namespace);
+}
+
+/** Makes each problem that has objects in the selected namespace describe only those. */
+function narrowed({ problems, inNamespace }: PageFindings, { namespace }: View): readonly PageProblem[] {
+  if (namespace === "" || !inNamespace || !problems.some(spansNamespaces)) return problems;
+  const own = inNamespace(namespace);
+  return problems.flatMap((problem) => {
+    if (!spansNamespaces(problem)) return problem;
+    const names = new Set(
+      problem.members.flatMap((one) => (one.namespace === namespace ? `${one.kind}/${one.name}` : [])),
+    );
+    const parts = own.filter(({ finding: { object } }) => names.has(`${object.kind}/${object.name}`));
+    // Links and alerts still name the whole problem.
+    return parts.length > 0 ? parts.map((part) => ({ ...part, aliases: [problem.id, ...part.aliases] })) : problem;
+  });
+}
+
 /** Limits each list and each problem's members. Returns the same object if everything fits. */
 export function cutFindings(findings: PageFindings, view: View): PageFindings {
-  const { problems: all } = findings;
+  const all = narrowed(findings, view);
   const page = { view };
   const opened = openProblem({ state: { findings }, view });
   const found = new Set(all.filter((problem) => matchesProblem(page, problem)));
@@ -75,7 +95,8 @@ export function cutFindings(findings: PageFindings, view: View): PageFindings {
     ),
   );
   const problems = all.filter((one) => kept.has(one) || one === opened).map((one) => cutMembers(page, one));
-  if (problems.length === all.length && problems.every((one, index) => one === all[index])) return findings;
+  const { problems: given } = findings;
+  if (problems.length === given.length && problems.every((one, index) => one === given[index])) return findings;
   const omittedMatches = [...found].filter((one) => isUrgent(one) && !kept.has(one) && one !== opened).length;
   return { ...findings, problems, omitted: all.length - problems.length, omittedMatches };
 }

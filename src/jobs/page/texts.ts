@@ -36,7 +36,11 @@ export function namespacesText({ finding, members }: PageProblem): string {
 }
 
 export function whereOf(problem: PageProblem): string {
-  return `${isShared(problem) ? "" : `${problem.finding.owner.kind} `}in ${namespacesText(problem)}`;
+  if (isShared(problem)) return `in ${namespacesText(problem)}`;
+  const { owner } = problem.finding;
+  const where = `in ${namespacesText(problem)}`;
+  if (problem.members.filter(({ kind }) => kind === "Job").length < 2) return `${owner.kind} ${where}`;
+  return owner.kind === "Job" ? `${countOf(problem)} ${where}` : `${owner.kind} ${where}, ${countOf(problem)}`;
 }
 
 export function alertText({ raisesAlert, finding }: PageProblem): string {

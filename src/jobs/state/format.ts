@@ -2,9 +2,11 @@
 import { isRecord } from "../../library/base/index.ts";
 import type { ObservedState } from "../../cluster/findings/index.ts";
 import type { SavedRuns } from "../../cluster/objects/index.ts";
+import { isSavedProblem, type SavedProblem } from "../../problems/index.ts";
 import type { ObservedStates } from "../evaluation/observed-states.ts";
 import type { KeptFailure } from "../evaluation/run-memory.ts";
 import type { WorkloadRecord } from "../evaluation/workloads.ts";
+import { migrate, type StateLine } from "./migrations.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
 import { runsIn, savedWorkload, workloadsIn } from "./saved-workloads.ts";
 
@@ -17,6 +19,8 @@ export const MAX_STATE_BYTES: number = 32 << 20;
 export interface SavedState {
   /** When the first sidecar started, wall time in milliseconds. */
   readonly installedMs: number | undefined;
+  /** The table of problems. The rest is evidence for the Job checks. */
+  readonly problems: readonly SavedProblem[];
   /** States that the API has no timestamp for. */
   readonly states: readonly ObservedStates[];
   /** Failed Jobs that have a TTL or were deleted. */
@@ -25,15 +29,13 @@ export interface SavedState {
   readonly runs: readonly SavedRuns[];
 }
 
-/** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
-type StateLine = readonly [uid: string, name: string, token: string, sinceMs: number];
-
-export function encodeState({ installedMs, states, failures, workloads, runs }: SavedState): string {
+export function encodeState({ installedMs, problems, states, failures, workloads, runs }: SavedState): string {
   return JSON.stringify({
     version: VERSION,
+    ...(problems.length > 0 && { problems }),
     states: states.flatMap(linesOf),
     ...(failures.length > 0 && { failedJobs: failures.map(withoutSecrets) }),
-    ...(workloads.length > 0 && { workloads: workloads.map(savedWorkload) }),
+    ...(workloads.length > 0 && { troubles: workloads.map(savedWorkload) }),
     ...(runs.length > 0 && { runs }),
     installedMs,
   });
@@ -49,18 +51,19 @@ export function parseState(text: string, now: number): SavedState {
   if (!isRecord(saved) || saved["version"] !== VERSION || !Array.isArray(saved["states"])) {
     throw new Error(`it does not have format version ${VERSION}`);
   }
+  if (!saved["states"].every(isLine)) throw new Error("it contains an invalid state");
+  const { states, problems, troubles } = migrate({ ...saved, states: saved["states"] });
+  if (!Array.isArray(problems) || !problems.every(isSavedProblem)) throw new Error("it contains an invalid problem");
   const byUid = new Map<string, Map<string, ObservedState>>();
-  for (const line of saved["states"]) {
-    if (!isLine(line)) throw new Error("it contains an invalid state");
-    const [uid, name, token, sinceMs] = line;
+  for (const [uid, name, token, sinceMs] of states)
     if (sinceMs <= now) byUid.getOrInsertComputed(uid, () => new Map()).set(name, { token, sinceMs });
-  }
-  const { installedMs, failedJobs = [], workloads = [], runs = [] } = saved;
+  const { installedMs, failedJobs = [], runs = [] } = saved;
   return {
     installedMs: typeof installedMs === "number" ? installedMs : undefined,
+    problems,
     states: Array.from(byUid, ([uid, states]) => ({ uid, states })),
     failures: failuresIn(failedJobs),
-    workloads: workloadsIn(workloads, now),
+    workloads: workloadsIn(troubles, now),
     runs: runsIn(runs),
   };
 }

@@ -18,10 +18,6 @@ export function publicState(state: SavedState, texts: PublicTexts): SavedState {
   return {
     ...state,
     failures: state.failures.map((failure) => publicFailure(failure, texts)),
-    workloads: state.workloads.map((record) => ({
-      ...record,
-      alerts: record.alerts.map((alert) => ({ ...alert, message: messageLabel(alert.message) })),
-    })),
     runs: state.runs.map(publicRuns),
   };
 }

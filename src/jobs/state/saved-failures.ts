@@ -2,7 +2,7 @@
 //
 // A Job with a short ttlSecondsAfterFinished may be gone by the time the sidecar restarts, so its finding survives only
 // if we save the Job. The file outlives the process, so we keep secrets out of it, and validate what we read back.
-import { isRecord } from "../../library/base/index.ts";
+import { hasFields, isRecord } from "../../library/base/index.ts";
 import { JsonObjects, resources } from "../../library/kube/index.ts";
 import { withMaskedMessages } from "../../formats/mask/index.ts";
 import { annotationNames, type FailureEvent, type PodFailure } from "../../cluster/objects/index.ts";
@@ -43,7 +43,7 @@ export function failuresIn(saved: unknown): readonly KeptFailure[] {
 }
 
 function isFailure(value: unknown): value is PodFailure {
-  if (!isRecord(value) || !hasFields(value, { pod: "string", atMs: "number" })) return false;
+  if (!hasFields(value, { pod: "string", atMs: "number" })) return false;
   const { stopped, container } = value;
   return (
     (stopped === undefined || hasFields(stopped, { reason: "string", message: "string" })) &&
@@ -53,8 +53,4 @@ function isFailure(value: unknown): value is PodFailure {
 
 function isWords(value: unknown): value is FailureEvent {
   return hasFields(value, { fate: "string", about: "string", reason: "string", message: "string" });
-}
-
-export function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): boolean {
-  return isRecord(value) && Object.entries(types).every(([name, type]) => typeof value[name] === type);
 }

@@ -1,12 +1,15 @@
+import type { Clock } from "../../library/base/index.ts";
+import { byPriority, type ProblemTable } from "../../problems/index.ts";
 import type { ObservedStates } from "../evaluation/observed-states.ts";
 import type { SavedState } from "./format.ts";
 
 /** About 2 MB of each. A CronJob has four states. */
 const MAX_STATES = 20_000;
+const MAX_PROBLEMS = 10_000;
 const MAX_RUN_RECORDS = 2_000;
 
 /** A part of the evaluation whose memory is saved. */
-export interface StateOwner {
+interface StateOwner {
   /** Returns its share of the state. Records of runs have the most recently used one last. */
   current(): Partial<SavedState>;
   /** Takes over its share of what another process has saved, except for what it knows better. */
@@ -20,7 +23,8 @@ export interface LimitedState {
 }
 
 /**
- * Connects the evaluation to the places where its memory is saved, so that a restart doesn't reset findings and alerts.
+ * Connects the table of problems and the evaluation's memory to the places where they're saved, so that a restart
+ * doesn't reset findings and alerts.
  *
  * Suppose that a Job has made no progress for 25 minutes when the sidecar restarts. The API has no timestamp for that,
  * so its age would start again at zero. Such a state is saved as a UID, a time, and hashes of its name and its value
@@ -31,6 +35,13 @@ export class SavedStates {
   readonly #owners: StateOwner[] = [];
   /** Saved states of objects that have not been evaluated yet, by UID. */
   readonly #earlier: Map<string, ObservedStates> = new Map();
+  readonly #table: ProblemTable;
+  readonly #clock: Clock;
+
+  constructor(table: ProblemTable, clock: Clock) {
+    this.#table = table;
+    this.#clock = clock;
+  }
 
   /** Call this before a store is opened. */
   add(owner: StateOwner): void {
@@ -38,9 +49,8 @@ export class SavedStates {
   }
 
   adopt(saved: SavedState): void {
-    // A UID with a prefix belongs to an owner that keeps it by itself.
-    for (const states of saved.states)
-      if (!states.uid.includes("/") && !this.#earlier.has(states.uid)) this.#earlier.set(states.uid, states);
+    this.#table.restore(saved.problems, this.#clock.now());
+    for (const states of saved.states) if (!this.#earlier.has(states.uid)) this.#earlier.set(states.uid, states);
     for (const owner of this.#owners) owner.adopt?.(saved);
   }
 
@@ -60,15 +70,18 @@ export class SavedStates {
     let room = MAX_STATES;
     const states = all.filter(({ states: { size } }) => size <= room && (room -= size) >= 0);
     const runs = parts.flatMap((part) => part.runs ?? []);
+    const table = this.#table.save();
+    const problems = table.length > MAX_PROBLEMS ? byPriority(table).slice(0, MAX_PROBLEMS) : table;
     return {
       state: {
         installedMs: parts.find((part) => part.installedMs !== undefined)?.installedMs,
+        problems,
         states,
         failures: parts.flatMap((part) => part.failures ?? []),
         workloads: parts.flatMap((part) => part.workloads ?? []),
         runs: runs.slice(-MAX_RUN_RECORDS),
       },
-      dropped: all.length - states.length + Math.max(0, runs.length - MAX_RUN_RECORDS),
+      dropped: table.length - problems.length + all.length - states.length + Math.max(0, runs.length - MAX_RUN_RECORDS),
     };
   }
 }

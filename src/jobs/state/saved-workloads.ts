@@ -1,29 +1,20 @@
 // Converts the records of workloads and their runs to and from the state file.
 //
-// Suppose that the sidecar restarts while a CronJob's alert is firing. Restoring the record lets the same alert
-// continue. We don't save when a problem was last seen, because that changes with every evaluation. On loading, we
-// assume that it has lasted until now. Files written by earlier releases must still load.
-import { isRecord } from "../../library/base/index.ts";
-import { withMaskedMessages } from "../../formats/mask/index.ts";
-import { alertedCheckOf } from "../../checks/index.ts";
+// We don't save when a workload's trouble was last seen, because that changes with every evaluation. On loading, we
+// assume that it has lasted until now.
+import { hasFields, isRecord } from "../../library/base/index.ts";
 import type { RecordOfRuns, SavedRuns } from "../../cluster/objects/index.ts";
-import { hasFields } from "./saved-failures.ts";
-import type { RaisedAlert, WorkloadRecord } from "../evaluation/workloads.ts";
+import type { WorkloadRecord } from "../evaluation/workloads.ts";
 
 const TROUBLE = { job: "string", uid: "string", check: "string", sinceMs: "number" } as const;
-const ALERT = { name: "string", check: "string", sinceMs: "number", message: "string" } as const;
 const RUN = { job: "string", createdMs: "number", endMs: "number", laterFromMs: "number" } as const;
 
 /** Enough to show how often a workload runs. */
 const MAX_SAVED_RUNS = 6;
 
 /** Prepares a record for the state file. Leaves out the times that change with every evaluation. */
-export function savedWorkload({ alerts, latest, ...others }: WorkloadRecord): object {
-  return withMaskedMessages({
-    ...others,
-    alerts: alerts.map((alert) => ({ ...alert, seenMs: undefined })),
-    latest: latest && { ...latest, seenMs: undefined },
-  });
+export function savedWorkload({ latest, ...others }: WorkloadRecord): object {
+  return { ...others, latest: latest && { ...latest, seenMs: undefined } };
 }
 
 /** Prepares the records for the state file. A record with just one success isn't worth saving. */
@@ -39,7 +30,6 @@ export function workloadsIn(saved: unknown, now: number): readonly WorkloadRecor
     if (!isWorkload(entry)) throw new Error("it contains an invalid workload");
     return {
       ...entry,
-      alerts: restoreAlerts(entry.alerts, now).map((alert) => notAfter(now, alert)),
       latest: entry.latest && { ...notAfter(now, entry.latest), seenMs: now },
       ...(entry.inherited && { inherited: notAfter(now, entry.inherited) }),
       ...(entry.lastSuccessMs !== undefined && { lastSuccessMs: Math.min(entry.lastSuccessMs, now) }),
@@ -50,17 +40,6 @@ export function workloadsIn(saved: unknown, now: number): readonly WorkloadRecor
 /** Corrects a start in the future, which a clock that was ahead has left. */
 function notAfter<T extends { readonly sinceMs: number }>(now: number, observed: T): T {
   return { ...observed, sinceMs: Math.min(observed.sinceMs, now) };
-}
-
-type SavedAlert = Omit<RaisedAlert, "cause" | "standIns"> & Partial<RaisedAlert>;
-
-/** 0.8.0 saved no causes, because its first alert covered all later ones. It also listed stand-ins as alerts of their own. */
-function restoreAlerts(saved: readonly SavedAlert[], now: number): readonly RaisedAlert[] {
-  const own = saved.filter((alert) => alertedCheckOf(alert) === alert.check);
-  return own.map((alert) => {
-    const standIns = saved.filter((other) => other !== alert && alertedCheckOf(other) === alert.check);
-    return { cause: own[0]?.check ?? alert.check, standIns, ...alert, seenMs: now };
-  });
 }
 
 /** Decodes the records of runs, and throws if they are invalid. */
@@ -104,16 +83,14 @@ function isNumbers(value: unknown): boolean {
 
 function isWorkload(value: unknown): value is WorkloadRecord {
   if (!isRecord(value) || typeof value["key"] !== "string") return false;
-  const { alerts, latest, inherited, deadlines = [], lastSuccessMs = 0 } = value;
+  const { latest, inherited, deadlines = [], lastSuccessMs = 0 } = value;
   return (
-    isListOf(alerts, ALERT) &&
-    alerts.every(({ standIns = [] }) => isListOf(standIns, { name: "string", check: "string" })) &&
     isListOf(deadlines, { uid: "string", check: "string" }) &&
     [latest, inherited].every((trouble) => trouble === undefined || hasFields(trouble, TROUBLE)) &&
     typeof lastSuccessMs === "number"
   );
 }
 
-function isListOf(value: unknown, types: Parameters<typeof hasFields>[1]): value is Record<string, unknown>[] {
+export function isListOf(value: unknown, types: Parameters<typeof hasFields>[1]): value is Record<string, unknown>[] {
   return Array.isArray(value) && value.every((item) => hasFields(item, types));
 }

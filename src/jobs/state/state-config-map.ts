@@ -62,11 +62,17 @@ export class StateConfigMap {
   /** See `summarizeAlerts`. Undefined while a save is overdue. */
   #savedAlerts: string | undefined;
   #opening: Promise<void> | undefined;
+  #isLoaded = false;
 
   constructor(options: StateConfigMapOptions) {
     this.report = new SaveReport("configmap", `ConfigMap ${keyOf(options.ref)}`, options.env);
     this.#options = options;
     this.#clock = options.env.clock;
+  }
+
+  /** Whether it has been read, or it's known that there's nothing to read. */
+  get isLoaded(): boolean {
+    return this.#isLoaded;
   }
 
   /** Makes the first attempt to read the state. Never rejects: if it fails, `run` adopts the state later. */
@@ -96,6 +102,7 @@ export class StateConfigMap {
     } catch (error) {
       // These won't be fixed within a minute, and each attempt ends up in the audit log.
       const isLasting = isForbidden(error) || isNotFound(error);
+      this.#isLoaded ||= isLasting;
       this.#savedAlerts = isLasting ? summarizeAlerts(this.#options.states.current().state) : undefined;
       if (!signal?.aborted) this.report.failed(explain(error));
     }
@@ -125,6 +132,7 @@ export class StateConfigMap {
   async #read(signal: AbortSignal): Promise<Live<BinaryConfigMap>> {
     const { client, ref, states } = this.#options;
     const live = await client.get(configMaps, ref, { signal });
+    this.#isLoaded = true;
     const packed = live.binaryData?.[KEY];
     const seen = this.#seen;
     if (packed === undefined || packed === seen?.packed) return live;
@@ -144,13 +152,14 @@ export class StateConfigMap {
 }
 
 /** Returns a text that changes when an alert begins or ends, or when a failed Job is about to exist nowhere else. */
-function summarizeAlerts({ failures, workloads }: SavedState): string {
-  const alerts = workloads.flatMap(({ key, alerts: raised }) => raised.map(({ check }) => `${key} ${check}`));
-  return [...failures.map(({ job }) => job.metadata.uid), ...alerts].sort().join();
+function summarizeAlerts({ problems, failures }: SavedState): string {
+  const open = problems.filter(({ severity }) => severity !== undefined).map(({ id }) => id);
+  return [...failures.map(({ job }) => job.metadata.uid), ...open].sort().join();
 }
 
-function idsOf({ failures, workloads, runs }: SavedState): ReadonlySet<string> {
+function idsOf({ problems, failures, workloads, runs }: SavedState): ReadonlySet<string> {
   return new Set([
+    ...problems.map(({ kind, id }) => `${kind} ${id}`),
     ...failures.flatMap(({ job }) => (isDeleting(job) ? job.metadata.uid : [])),
     ...workloads.map(({ key }) => `workload ${key}`),
     ...runs.map(idOfRuns),
@@ -163,9 +172,11 @@ function idOfRuns({ key, recent }: SavedRuns): string {
 }
 
 /** Returns what another writer has added. It knows no more than we do about objects that still exist. */
-function addedTo(ids: ReadonlySet<string>, { installedMs, failures, workloads, runs }: SavedState): SavedState {
+function addedTo(ids: ReadonlySet<string>, saved: SavedState): SavedState {
+  const { installedMs, problems, failures, workloads, runs } = saved;
   return {
     installedMs,
+    problems: problems.filter(({ kind, id }) => !ids.has(`${kind} ${id}`)),
     states: [],
     failures: failures.filter(({ job }) => isDeleting(job) && !ids.has(job.metadata.uid)),
     workloads: workloads.filter(({ key }) => !ids.has(`workload ${key}`)),

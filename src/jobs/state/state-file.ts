@@ -21,6 +21,8 @@ const SAVE_EVERY_MS = 10_000;
  */
 export class StateFile {
   readonly report: SaveReport;
+  /** Whether an earlier process had left its state here. */
+  readonly hasRestored: boolean;
   readonly #dir: string;
   readonly #states: SavedStates;
   readonly #clock: Clock;
@@ -37,6 +39,7 @@ export class StateFile {
     const own = this.#read(FILE);
     this.#isBlocked = !own && existsSync(join(dir, FILE));
     const saved = own ?? this.#read(SPARE_FILE);
+    this.hasRestored = saved !== undefined;
     if (saved) states.adopt(saved);
   }
 

@@ -124,11 +124,13 @@ describe("stalewatch controllers of a cluster", () => {
     expect(out).toMatch(/^deployment +unknown +2 /m);
   });
 
-  it("reads the objects although it may not list leases", async () => {
+  it.each([
+    ["--all-namespaces", 1, /^warning: cannot determine which controllers have a leader: .* add --namespace$/m],
+    ["--namespace=default", 0, /^note: cannot determine which controllers have a leader: /],
+  ])("needs Leases for an all-clear with %s: exit code %i", async (scope, expected, message) => {
     cluster.forbid({ verb: "list", resource: "leases" });
-    const { code, err } = await live();
-    expect(code).toBe(0);
-    expect(err).toMatch(/^note: cannot determine which controllers have a leader: /);
+    const { code, err } = await live([scope]);
+    expect([code, err]).toEqual([expected, expect.stringMatching(message)]);
   });
 
   it("does not take a controller for uninstalled because it may not list leases", async () => {
@@ -350,10 +352,8 @@ web (web-operator):
     ["ok", 0, reportOf(calm)],
     ["critical", 10, reportOf(silent("web"))],
     ["silenced", 0, reportOf(silent("web", { silencedUntil: since }))],
-    ["unknown", 1, reportOf({ ...calm, status: "unknown" })],
     ["critical next to unknown", 10, reportOf(silent("web"), { ...calm, status: "unknown" })],
     ["unknown because of an unchecked type", 0, withUnchecked(calm.resources[0] ?? "")],
-    ["unknown next to an unchecked type", 1, withUnchecked("gadgets.example.com")],
     ["an unread type that matters", 1, { ...reportOf(calm), unread: [{ ...unread, required: true }] }],
     ["another unread type", 0, { ...reportOf(calm), unread: [{ ...unread, required: false }] }],
   ])("exits for %s with %i", async (_, code, report) => {

@@ -266,3 +266,13 @@ it("counts the runs of a CronJob of batch/v1beta1", async () => {
   );
   expect(cronJobs).toMatchObject([{ runs: [{ result: "succeeded" }] }]);
 });
+
+it.each([
+  ["2026-01-05T02:05:00Z", 10],
+  ["2026-01-09T02:05:00Z", 0],
+])("jobs and cronjobs agree about a required success, if the last one was at %s", async (lastSuccessfulTime, code) => {
+  const cronJob = wireCronJob("backup", { suspend: true }, { lastSuccessfulTime });
+  const metadata = { ...cronJob.metadata, annotations: { "stalewatch.dev/succeed-within": "26h" } };
+  const dump = jsonList([{ ...cronJob, metadata }, wireRun("other", "2026-01-09T10:00:00Z", "Complete")]);
+  for (const command of ["jobs", "cronjobs"]) expect((await run([command, "--exit-code"], dump)).code).toBe(code);
+});

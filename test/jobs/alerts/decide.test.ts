@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { type Finding, JOB_ALERTS } from "../../../src/cluster/findings/index.ts";
+import { Problems } from "../../../src/problems/index.ts";
 import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
 import { WorkloadRecords } from "../../../src/jobs/evaluation/workloads.ts";
 import { at, evaluateJob, job } from "../../cluster/builders.ts";
@@ -13,15 +14,17 @@ it.each<[string, Partial<Finding>, object, boolean]>([
   ["a critical finding", { severity: "critical" }, { name: JOB_ALERTS.stuck, severity: "critical" }, false],
   ["a shared cause", { cause: "quota" }, { name: JOB_ALERTS.blocked, cause: "quota" }, false],
   ["a warning about an owner", { check: "run-overdue", object: CRONJOB }, { name: JOB_ALERTS.ownerStuck }, false],
-])("%s has its alert, which the workload's record keeps only for runs", (_, fields, alert, isKept) => {
-  const workloads = new WorkloadRecords();
+])("%s has its alert, which the table remembers after its end only for runs", (_, fields, alert, isKept) => {
+  const problems = new Problems();
   const decider = new AlertDecider({
-    workloads,
+    problems,
+    workloads: new WorkloadRecords(),
     findJob: () => undefined,
     sinceMsOf: () => at(0),
     installedAt: () => 0,
   });
   const finding: Finding = { ...stuck, severity: "warning", cause: "", ...fields };
   expect(decider.decide([finding], NOW)).toMatchObject([alert]);
-  expect(workloads.all().some(({ alerts }) => alerts.length > 0)).toBe(isKept);
+  expect(decider.decide([], NOW)).toEqual([]);
+  expect(!problems.isEmpty).toBe(isKept);
 });

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
+import { Problems } from "../../../src/problems/index.ts";
 import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
 import { evaluatedTypes, OfflineEvaluation } from "../../../src/jobs/index.ts";
 import { ClusterSnapshot } from "../../../src/cluster/objects/index.ts";
@@ -21,6 +22,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
   const evaluation = new OfflineEvaluation(snapshot, { types });
   const { findings } = evaluation;
   const decider = new AlertDecider({
+    problems: new Problems(),
     workloads: findings.workloads,
     findJob: () => null,
     installedAt: () => 0,

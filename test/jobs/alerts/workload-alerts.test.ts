@@ -135,10 +135,11 @@ describe("a failed Job that is deleted", () => {
     expect(Object.keys(saved).toSorted()).toEqual([
       "failedJobs",
       "installedMs",
+      "problems",
       "runs",
       "states",
+      "troubles",
       "version",
-      "workloads",
     ]);
     expect(saved.failedJobs.map(Object.keys)).toEqual([["job", "failure", "sawOwner"]]);
     await using second = await start({ stateDir });

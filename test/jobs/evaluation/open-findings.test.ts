@@ -3,6 +3,7 @@ import { type Meter, noopMeter } from "../../../src/library/base/index.ts";
 import { checks } from "../../../src/checks/index.ts";
 import { type Finding, RootCauses } from "../../../src/cluster/findings/index.ts";
 import { openProblem } from "../../../src/cluster/findings/page/index.ts";
+import { Problems } from "../../../src/problems/index.ts";
 import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
 import { pageFindings } from "../../../src/jobs/page-state.ts";
 import { Findings } from "../../../src/jobs/evaluation/open-findings.ts";
@@ -15,10 +16,12 @@ function keyOf(name: string, labels: Readonly<Record<string, string>>): string {
 
 /** The last value of each series. */
 let series: Map<string, number>;
+let collect: () => void;
 let findings: Findings;
 
 const meter: Meter = {
   ...noopMeter,
+  onCollect: (update) => ((collect = update), () => {}),
   gauge: ({ name }) => ({
     labels: (labels) => ({
       set: (value) => void series.set(keyOf(name, labels), value),
@@ -27,6 +30,11 @@ const meter: Meter = {
     remove: (labels) => void series.delete(keyOf(name, labels)),
   }),
 };
+
+function scrape(): Map<string, number> {
+  collect();
+  return series;
+}
 
 beforeEach(() => {
   series = new Map();
@@ -64,6 +72,7 @@ describe("the failing runs of a CronJob", () => {
       findings.of(resources.jobs).set(`shop/${finding.object.name}`, finding);
     }
     const decider = new AlertDecider({
+      problems: new Problems(),
       workloads: findings.workloads,
       findJob: () => null,
       installedAt: () => 0,
@@ -77,6 +86,7 @@ describe("the failing runs of a CronJob", () => {
     const { cause: _, ...base } = { ...stuckJob("run", 120), owner };
     const blocked = { ...base, check: "run-blocked", object: { ...base.object, ...owner } } as const;
     const decider = new AlertDecider({
+      problems: new Problems(),
       workloads: findings.workloads,
       findJob: () => null,
       installedAt: () => 0,
@@ -91,7 +101,7 @@ describe("the failing runs of a CronJob", () => {
   it("are exported as they are, whichever alert they raise", () => {
     const { cause: _, ...base } = stuckJob("run", 120);
     findings.of(resources.jobs).set("shop/run", { ...base, owner, ...RETRIES });
-    expect([...series.keys()].filter((key) => key.includes("_since_"))).toEqual([
+    expect([...scrape().keys()].filter((key) => key.includes("_since_"))).toEqual([
       expect.stringMatching(/^stalewatch_stuck_since.*"check":"crash-loop".*"caused_by":""/),
     ]);
   });
@@ -132,10 +142,10 @@ describe("the failing runs of a CronJob", () => {
 
 describe("Findings", () => {
   it("publishes a series only while an object is stuck", () => {
-    const before = [...series.keys()];
+    const before = [...scrape().keys()];
     findings.of(resources.jobs).set("shop/a", stuckJob("a", 120));
     findings.of(resources.jobs).set("shop/b", stuckJob("b", 120));
-    const since = [...series].filter(([key]) => key.startsWith("stalewatch_stuck_since_timestamp_seconds"));
+    const since = [...scrape()].filter(([key]) => key.startsWith("stalewatch_stuck_since_timestamp_seconds"));
     expect(since).toHaveLength(2);
     expect(since[0]).toEqual([
       `stalewatch_stuck_since_timestamp_seconds${JSON.stringify({
@@ -153,17 +163,17 @@ describe("Findings", () => {
       createdMs / 1_000,
     ]);
     const count = `stalewatch_stuck_objects${JSON.stringify({ check: "job-ignored", reason: "StatusEmpty", namespace: "shop" })}`;
-    expect(series.get(count)).toBe(2);
+    expect(scrape().get(count)).toBe(2);
     findings.of(resources.jobs).set("shop/a", undefined);
-    expect(series.get(count)).toBe(1);
+    expect(scrape().get(count)).toBe(1);
     findings.of(resources.jobs).set("shop/b", undefined);
-    expect([...series.keys()]).toEqual(before);
+    expect([...scrape().keys()]).toEqual(before);
   });
 
   it("publishes no metrics for pending findings", () => {
-    const before = series.size;
+    const before = scrape().size;
     findings.of(resources.jobs).set("shop/a", stuckJob("a", 30));
-    expect(series.size).toBe(before);
+    expect(scrape().size).toBe(before);
     expect(findings.list(at(30))).toEqual([]);
     expect(findings.list(at(30), { all: true })).toHaveLength(1);
   });
@@ -172,39 +182,25 @@ describe("Findings", () => {
     const withPod = evaluateJob(job(), [waitingPod("InvalidImageName")], at(3_600)).finding as Finding;
     findings.of(resources.jobs).set("shop/export-1", stuckJob("export-1", 120));
     findings.of(resources.jobs).set("shop/export-1", withPod);
-    const since = [...series.keys()].filter((key) => key.includes("stuck_since"));
+    const since = [...scrape().keys()].filter((key) => key.includes("stuck_since"));
     expect(since).toHaveLength(1);
     expect(since[0]).toContain("InvalidImageName");
   });
 
-  it("does not update series if only the evidence changes", () => {
-    const of = findings.of(resources.jobs);
-    of.set("shop/a", stuckJob("a", 120));
-    const before = new Map(series);
-    // An update would create them again.
-    series.clear();
-    of.set("shop/a", { ...stuckJob("a", 121), evidence: ["more"] });
-    expect(series.size).toBe(0);
-    of.set("shop/a", { ...stuckJob("a", 121), cause: "another" });
-    expect(series.size).toBeGreaterThan(0);
-    expect(before.size).toBeGreaterThan(series.size);
-    expect(of.get("shop/a")?.cause).toBe("another");
-  });
-
   it("counts silenced objects in their own metric", () => {
-    const before = series.size;
+    const before = scrape().size;
     findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", 120), silencedUntil: "2027-01-01T00:00:00Z" });
-    expect([...series].slice(before)).toEqual([
+    expect([...scrape()].slice(before)).toEqual([
       [`stalewatch_silenced_objects${JSON.stringify({ check: "job-ignored", namespace: "shop" })}`, 1],
     ]);
     findings.of(resources.jobs).set("shop/a", undefined);
-    expect(series.size).toBe(before);
+    expect(scrape().size).toBe(before);
   });
 
   it("replaces the series if the severity changes, and shortens its cause", () => {
     const cause = `webhook ${"x".repeat(500)}\u001b`;
     for (const seconds of [120, 400]) findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", seconds), cause });
-    const since = [...series.keys()].filter((key) => key.includes("stuck_since"));
+    const since = [...scrape().keys()].filter((key) => key.includes("stuck_since"));
     expect(since).toHaveLength(1);
     expect(since[0]).toContain('"severity":"critical"');
     expect(since[0]).toContain(`"cause":"webhook ${"x".repeat(112)}"`);

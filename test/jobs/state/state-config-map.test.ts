@@ -252,20 +252,13 @@ describe("a state that is too large", () => {
   const run = { job: "a", createdMs: 1, endMs: 2, laterFromMs: 2, isRemembered: true };
   const runsOf = (prefix: string, hasFailed: boolean) =>
     keys(prefix).map((key) => ({ key, recent: [{ ...run, hasFailed }], failures: [], retriesMs: [] }));
-  const alert = {
-    name: "A",
-    check: "job-failed",
-    cause: "job-failed",
-    sinceMs: 1,
-    seenMs: 1,
-    message: "",
-    standIns: [],
-  };
+  const open = { kind: "object", namespace: "a", parts: ["a"], sinceMs: 1, seenMs: 1, severity: "warning" };
   const whole = {
     installedMs: 1,
     failures: [],
     states: keys("state").map((uid) => ({ uid, states: new Map([["a", { token: "b", sinceMs: 1 }]]) })),
-    workloads: keys("open").map((key) => ({ key, alerts: [{ ...alert }] })),
+    problems: keys("open").map((id) => ({ ...open, id })),
+    workloads: [],
     runs: [...runsOf("failing", true), ...runsOf("healthy", false)],
   } as SavedState;
 
@@ -277,7 +270,7 @@ describe("a state that is too large", () => {
   ])("loses healthy runs first and open alerts last, in %d bytes", (maxBytes, counts) => {
     const { state, bytes, dropped } = packState(whole, maxBytes);
     const countRuns = (prefix: string) => state.runs.filter(({ key }) => key.startsWith(prefix)).length;
-    const kept = [state.workloads.length, countRuns("failing"), state.states.length, countRuns("healthy")];
+    const kept = [state.problems.length, countRuns("failing"), state.states.length, countRuns("healthy")];
     expect(kept).toEqual(counts);
     expect(bytes.length).toBeLessThanOrEqual(maxBytes);
     expect(dropped).toBe(2_000 - kept.reduce((sum, count) => sum + count));

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
-import { workloadsIn } from "../../../src/jobs/state/saved-workloads.ts";
+import { savedAlert } from "../../../src/jobs/alerts/workload-alert.ts";
+import { parseState } from "../../../src/jobs/state/format.ts";
+import { ProblemTable } from "../../../src/problems/index.ts";
 import { captfOwners } from "../../../src/cluster/objects/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -143,7 +145,9 @@ describe.each(incidents)("the age of $check", ({ check, begin, repeat }) => {
   it("starts at zero if the state has ended and begun again in the meantime", async () => {
     repeat();
     await using sidecar = await start();
-    expect(await findingsOf(sidecar)).toEqual([`${check} pending warning ${now()} observed`]);
+    const started = now();
+    await cluster.settle({ advance: 1_000 });
+    expect(await findingsOf(sidecar)).toEqual([`${check} pending warning ${started} observed`]);
     expect(await seriesOf(sidecar)).toEqual([]);
   });
 });
@@ -219,9 +223,13 @@ describe("the file with saved ages", () => {
     expect(saved()).toMatchObject({ installedMs: now });
     const trouble = { job: "export-1", uid: "uid-1", check: "job-failed", sinceMs: future };
     const alert = { name: "StalewatchJobFailed", check: "job-failed", sinceMs: future, message: "failed" };
-    expect(workloadsIn([{ key: "a", alerts: [alert], latest: trouble, lastSuccessMs: future }], now)).toMatchObject([
-      { alerts: [{ sinceMs: now }], latest: { sinceMs: now }, lastSuccessMs: now },
-    ]);
+    const workloads = [{ key: "a/Job/a", alerts: [alert], latest: trouble, lastSuccessMs: future }];
+    const state = parseState(JSON.stringify({ version: 1, states: [], workloads }), now);
+    expect(state.workloads).toMatchObject([{ latest: { sinceMs: now }, lastSuccessMs: now }]);
+    const table = new ProblemTable();
+    const problems = table.addKind("job", savedAlert);
+    table.restore(state.problems, now);
+    expect(problems.all()).toMatchObject([{ sinceMs: now }]);
   });
 
   it("leaves out an object whose states exceed the limit of 20,000, and says so", async () => {
