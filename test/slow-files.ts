@@ -64,6 +64,7 @@ export const SLOW_FILES: readonly string[] = [
   "lag/truth",
   "cluster/sources/dump/damage",
   "parsers/any-bytes",
+  "sidecar/random-faults",
   "library/cache/random-histories",
   "library/controller/election/random-elections",
   "library/controller/random-histories",

@@ -10,7 +10,7 @@ export interface MonitorOptions
       WatchedOptions,
       keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsDiscoveredTypes"
     >,
-    Omit<LiveOptions, "logLineOf" | "alsoSaves">,
+    Omit<LiveOptions, "logLineOf" | "table">,
     FeatureOptions {
   readonly lagBudgetMs?: number;
   readonly targetIntervalMs?: number;

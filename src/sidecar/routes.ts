@@ -23,14 +23,14 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsReport => {
-    const report = monitor.current().jobs(query, counts);
+    const report = monitor.current().jobs(query, counts, monitor.alerts());
     if (!logs) return report;
     if (query.logs) return { ...report, findings: withKeptLogs(report.findings), keepsLogs: true };
     return { ...report, findings: report.findings.map((finding) => logs.mention(finding)) };
   };
   const cronJobs = ({ selector }: ObjectFilter): CronJobsReport => monitor.current().cronJobs({ selector });
   const controllers = ({ limit, namespaces = [] }: ControllersQuery): ControllersReport =>
-    withinRole(monitor.current().controllers({ limit, namespaces }), source.digests.forbiddenTypes());
+    withinRole(monitor.current().controllers({ limit, namespaces }), source.digests);
   return [
     {
       routes: { targets: (): Undated<TargetsReport> => ({ targets: targets() }) },
@@ -40,7 +40,8 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
       routes: { jobs: withConclusion(jobs, jobsEvidence) },
       pageState() {
         const features = monitor.current();
-        return features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false })));
+        const alerts = monitor.alerts();
+        return features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false }, alerts)), alerts);
       },
     },
     { ...controllerStatus(caches, clock), readyz: cacheChecks(source, options, clock) },
@@ -51,7 +52,8 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
     },
     {
       routes: { controllers: withConclusion(controllers, controllersEvidence) },
-      pageState: () => controllersState(controllers({ limit: Infinity }), source.serverLag()),
+      pageState: () =>
+        controllersState((namespaces) => controllers({ limit: Infinity, namespaces }), source.serverLag()),
     },
   ];
 }
@@ -66,14 +68,25 @@ function withConclusion<Q, A extends object>(
   };
 }
 
-/** The sidecar's role says what it's meant to check, so the `forbidden` types are not covered, rather than unknown. */
-function withinRole(report: ControllersReport, forbidden: readonly string[]): ControllersReport {
-  const isForbidden = ({ what }: ControllersReport["unread"][number]): boolean => forbidden.includes(what);
-  const messages = new Map(report.unread.filter(isForbidden).map(({ what, message }) => [what, message]));
+/**
+ * The sidecar's role says what it's meant to check. So a type outside it is not covered, and any other type that hasn't
+ * been read leaves the result unknown.
+ */
+function withinRole(report: ControllersReport, digests: ClusterMonitor["source"]["digests"]): ControllersReport {
+  const outside = report.unread.filter((part) => digests.isOutsideRole(part));
+  const messages = new Map(outside.map(({ what, message }) => [what, message]));
   const uncovered = Array.from(messages, ([type, message]): Unchecked => ({ type, reason: "forbidden", message }));
+  const unreadable = report.unchecked
+    .filter(({ reason }) => reason === "unreadable")
+    .map(({ type, message }) => ({
+      what: type,
+      namespace: null,
+      required: true,
+      message: `cannot check ${type}: ${message}`,
+    }));
   return {
     ...report,
-    unread: report.unread.filter((part) => !isForbidden(part)),
+    unread: [...report.unread.filter((part) => !outside.includes(part)), ...unreadable],
     unchecked: sortedByType(report.unchecked, uncovered),
   };
 }

@@ -5,10 +5,11 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { folderOf } from "../cluster/sources/files.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
 import { describeReal } from "./harness/index.ts";
 import { announcementAfter, defectsOf, newTab, shows, startBrowser, visit } from "./status-page/browser.ts";
-import { MINUTE, Stage } from "./status-page/stage.ts";
+import { MINUTE, Stage, widgets } from "./status-page/stage.ts";
 
 let browser: Browser;
 
@@ -111,13 +112,99 @@ describeReal("the status page", ["chromium"], () => {
     await shows(page, "#cronjobs-section", "weekly");
     await page.fill("#q", "");
     await page.selectOption("#namespace", "test");
-    await shows(page, ".row", "56 Jobs");
+    await stage.until(page, ".row", "job/last");
 
     await visit(page, `${stage.url}?finding=test/Job/last/image-pull`);
     expect([await page.innerText("#banner"), await page.innerText(".members")]).toEqual([
       "",
       expect.stringContaining("last Job in test"),
     ]);
+  });
+
+  test("never says that all is clear while a failing object can't be read, even after a restart", async () => {
+    const stateDir = folderOf({});
+    const stage = await Stage.start(() => ({ stateDir }));
+    stage.failingWidget("shop/api", "the backend is gone");
+    const page = await open(stage);
+    await shows(page, ".answer h1", "Widget shop/api is failing");
+    stage.cluster.faults.failRequests({ match: { resource: "widgets" }, status: 503 });
+    stage.cluster.faults.breakWatches(widgets);
+    await stage.pass(3 * MINUTE);
+    await stage.until(page, "#objects-section", "last seen at");
+    expect(await page.innerText(".answer h1")).toContain("Widget shop/api is failing");
+    await stage.sidecar.stop();
+    await stage.startSidecar({ stateDir });
+    await visit(page, stage.url);
+    expect(await page.innerText(".answer h1")).toContain("Widget shop/api is failing");
+  });
+
+  test("says that it doesn't know while a type is slow to list, and then that nothing is stuck", async () => {
+    const stage = await Stage.start();
+    await stage.sidecar.stop();
+    const slow = stage.cluster.faults.slowRequests({ match: { resource: "widgets" }, ms: 8_000 });
+    await stage.startSidecar({});
+    await stage.pass(4_000);
+    const page = await visit(await newTab(browser, {}, /net::ERR_/), stage.url);
+    expect(await page.innerText(".answer")).toMatch(/Unknown.*widgets.example.com/s);
+    slow.stop();
+    await stage.until(page, ".answer h1", "Nothing is stuck");
+  });
+
+  test("counts failing objects, and describes only those in the selected namespace", async () => {
+    const stage = await Stage.start();
+    for (const name of names(125))
+      stage.failingWidget(`ci/${name}`, `no runner for ${"x".repeat(name.length % 3)} ${name}`, 5);
+    for (const name of names(14)) stage.failingWidget(`billing/${name}`, "the ledger is locked", 4);
+    for (const name of names(140))
+      stage.cluster.objects.create(widgets, {
+        metadata: { namespace: "test", name },
+        status: { observedGeneration: 1 },
+      });
+    stage.failingWidget("shop/api", "the backend is gone");
+    const page = await open(stage);
+    await stage.until(page, "#count-objects b", "140");
+    await page.selectOption("#namespace", "shop");
+    await stage.until(page, ".row", /Widget shop\/api is failing.*the backend is gone/s);
+    expect(await page.innerText("#objects-section")).not.toMatch(/more|no runner/);
+    await page.selectOption("#namespace", "billing");
+    await stage.until(page, ".row", /14 Widget objects are failing.*the ledger is locked/s);
+    expect(await page.locator("#objects-section .command").count()).toBe(14);
+    await page.selectOption("#namespace", "ci");
+    await stage.until(page, "#objects-section", "And 25 more");
+  });
+
+  test("describes a shared cause by a Job in the selected namespace, and counts the Jobs behind a row", async () => {
+    const stage = await Stage.start();
+    const image = "registry.example/base:1";
+    for (const key of ["ci/build", "ci/lint", "shop/export", "shop/mail"]) stage.stuck(key, { image });
+    for (const name of ["x7k2p", "b9w4z", "q5m8t"])
+      stage.stuck(`test/bulk-${name}`, { image: "bulk:1", metadata: { generateName: "bulk-" } });
+    const page = await open(stage);
+    await page.selectOption("#namespace", "shop");
+    await stage.until(page, ".row", /2 Jobs.*in shop,.*-n shop/s);
+    await page.selectOption("#namespace", "test");
+    await stage.until(page, ".row", /bulk-\*\s+3 Jobs in test/);
+  });
+
+  test("finds a Job that isn't displayed while it's paused", async () => {
+    const stage = await Stage.start();
+    for (const name of names(55)) stage.stuck(`ci/${name}`, { image: "registry.example/base:1" });
+    await stage.pass(MINUTE);
+    stage.stuck("ci/last", { image: "registry.example/base:1" });
+    const page = await open(stage);
+    await page.click("#pause");
+    await page.fill("#q", "ci/last");
+    await stage.until(page, ".row", "56 Jobs");
+    expect(await page.innerText("#live")).toContain("Paused");
+  });
+
+  test.for([true, false])("says that it isn't live only if its script fails to load: %s", async (fails) => {
+    const stage = await Stage.start();
+    const page = await newTab(browser, {}, /net::ERR_/);
+    if (fails) await page.route(/page\.js/, (route) => route.abort());
+    await page.goto(stage.url);
+    await page.evaluate("document.getAnimations().forEach((animation) => animation.finish())");
+    await expect.poll(() => page.isVisible("#frozen .banner")).toBe(fails);
   });
 
   test("names both problems of a workload, and each list and link finds its own", async () => {

@@ -15,7 +15,7 @@ const FIXED = new Set([
 
 /** Gauges without a unit (https://prometheus.io/docs/practices/naming/#base-units). */
 const UNITLESS_GAUGE =
-  /(_info|_version|_objects|_depth|_workers|_reconciles|_items|_status|_state|_up|_success|_unverified|_runs|_jobs)$/;
+  /(_info|_version|_objects|_depth|_workers|_reconciles|_items|_status|_state|_up|_success|_unverified|_loaded|_runs|_jobs)$/;
 
 /** Labels with one meaning in all families. */
 const CLOSED_EVERYWHERE = new Set(["check", "severity", "purpose"]);

@@ -94,7 +94,7 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
     await cluster.settle({ advance: 5 * MINUTE });
     expect((await controllersOf(sidecar)).unread).toMatchObject([{ what: `${METRICS}/v1beta1`, required: false }]);
     expect((await sidecar.json<JobsReport>("/api/v1/jobs")).unread).toEqual([]);
-    expect((await sidecar.get("status", "/")).body).toContain("There are no Jobs");
+    expect((await sidecar.get("status", "/")).body).toContain("Nothing is stuck");
     expect(sidecar.lines.filter(({ level }) => level !== "info")).toMatchObject([
       { message: "Skipping unavailable API versions" },
     ]);

@@ -102,7 +102,7 @@ describe("a missing leader", () => {
     expect(await leaderless(polling)).toEqual(["warning"]);
   });
 
-  it.each([500, 403])("is unknown while lists keep failing with %i, and missing again afterwards", async (status) => {
+  it.each([500, 403])("stays missing while lists keep failing with %i", async (status) => {
     addLease(MANAGER);
     addOperator();
     await using sidecar = await startSidecar(cluster);
@@ -114,7 +114,7 @@ describe("a missing leader", () => {
     expect(missing).toEqual([["LeaseNotRenewed stuck"], ["critical", "warning"]]);
     const fault = cluster.faults.failRequests({ match: LISTS, status });
     expect(await reportAfter(25_000)).toEqual(missing);
-    expect(await reportAfter(2 * MINUTE)).toEqual([[], ["unknown"]]);
+    expect(await reportAfter(2 * MINUTE)).toEqual(missing);
     fault.stop();
     expect(await reportAfter(3 * MINUTE)).toEqual(missing);
   });

@@ -73,7 +73,7 @@ function allClear({
   const working = `${ok} of ${listed.length} controllers are known to respond${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. `;
   return {
-    headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
+    headline: "Nothing is stuck",
     why: `${caveat}Stalewatch checked ${checked}. ${unlisted}${following}${working}. ${coverage.brief}.`,
   };
 }

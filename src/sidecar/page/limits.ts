@@ -3,7 +3,7 @@ import { searchOf } from "../../library/status/page/index.ts";
 import { cutControllers } from "../../controllers/page/index.ts";
 import { cutCronJobs } from "../../jobs/cronjobs/page/index.ts";
 import { packFindings } from "../../cluster/findings/page/index.ts";
-import { cutFindings } from "../../jobs/page/index.ts";
+import { cutFindings, spansNamespaces } from "../../jobs/page/index.ts";
 import type { SidecarPageState } from "./layout.ts";
 
 /** What the sidecar sends to a status page, if the cluster has more problems than fit on it. */
@@ -13,7 +13,7 @@ export const monitorLimits: StateLimits<SidecarPageState> = {
     const cronJobs = cutCronJobs(state.cronJobs, view);
     const controllers = cutControllers(state.controllers, view);
     const isWhole = findings === state.findings && cronJobs === state.cronJobs && controllers === state.controllers;
-    const cutFor = isWhole ? null : searchOf(view);
+    const cutFor = isWhole && !findings.problems.some(spansNamespaces) ? null : searchOf(view);
     return { ...state, findings, cronJobs, controllers, cutFor, namespaces: namespacesIn(state) };
   },
   pack: packFindings,

@@ -136,7 +136,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     const long = "w".repeat(63);
     test.each([
       ["when healthy", () => states.sidecar({ namespaces: ["ops"] }), "Nothing is stuck"],
-      ["in an empty cluster", () => watched("empty", []), "There are no Jobs"],
+      ["in an empty cluster", () => watched("empty", []), "Nothing is stuck"],
       ["with one finding", () => watched("one", ["export"]), /Job export .*image/],
       [
         "with names of 63 characters",

@@ -1,12 +1,14 @@
 import type { Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
-import { resources } from "../../../src/library/kube/index.ts";
+import { defineResource, resources } from "../../../src/library/kube/index.ts";
 import type { SidecarOptions } from "../../../src/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../../jobs/rig.ts";
 import { type Rig, startSidecar } from "../../sidecar/rig.ts";
 
 export const MINUTE = 60_000;
+
+export const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
 
 /** An embedded cluster and its sidecar, whose time only passes when the test says so. They end with the test. */
 export class Stage {
@@ -21,6 +23,7 @@ export class Stage {
     const stage = new Stage(await EmbeddedCluster.start());
     for (const name of ["billing", "ci", "shop", "test"])
       stage.cluster.objects.create(resources.namespaces, { metadata: { name } });
+    stage.cluster.register({ ...widgets, subresources: ["status"] });
     await stage.startSidecar(options(stage.cluster));
     onTestFinished(async () => {
       await stage.sidecar.stop();
@@ -92,6 +95,17 @@ export class Stage {
     this.cluster.writeLog({ namespace, name: `${name}-x` }, "main", log);
   }
 
+  /** Adds a Widget that has been failing for this many hours. */
+  failingWidget(key: string, message: string, hours = 3): void {
+    const [namespace = "", name = ""] = key.split("/");
+    const lastTransitionTime = this.#time(hours * 60 * MINUTE);
+    const conditions = [{ ...this.#condition("Ready", "SyncFailed"), status: "False", message, lastTransitionTime }];
+    this.cluster.objects.create(widgets, {
+      metadata: { namespace, name },
+      status: { observedGeneration: 1, conditions },
+    });
+  }
+
   succeeded(key: string): void {
     const [namespace = "", name = ""] = key.split("/");
     const status = {
@@ -122,7 +136,7 @@ export class Stage {
     return { type, status: "True", reason, lastTransitionTime: this.#time() };
   }
 
-  #time(): string {
-    return `${new Date(this.cluster.clock.now()).toISOString().slice(0, 19)}Z`;
+  #time(agoMs = 0): string {
+    return `${new Date(this.cluster.clock.now() - agoMs).toISOString().slice(0, 19)}Z`;
   }
 }

@@ -325,7 +325,7 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster);
     await changeDeployments({ annotations: { "stalewatch.dev/silence": "no-answer=2999-12-31" } });
     const page = await pageOf(sidecar);
-    expect([headlineOf(page), statusOf(page)]).toEqual(["There are no Jobs", "calm silenced"]);
+    expect([headlineOf(page), statusOf(page)]).toEqual(["Nothing is stuck", "calm silenced"]);
     expect(countOf(page, "controllers")).toBe(0);
   });
 
@@ -334,8 +334,9 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("warning unknown");
-    expect(page).toContain('data-conclusion="fine"');
-    expect(page).toContain("1 of 7 controllers are known to respond, and 1 cannot be checked.");
+    // The role doesn't cover Deployments, but the user has asked for the other type.
+    expect(page).toContain('data-conclusion="unknown"');
+    expect((await sidecar.json("/api/v1/controllers")).unknowns).toEqual([expect.stringContaining("runs.v1")]);
     expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
     expect(page.match(/cannot list deployments/gi)).toHaveLength(1);
     expect(page).toContain("does not serve runs.v1.example.com");

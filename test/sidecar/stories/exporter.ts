@@ -53,7 +53,8 @@ export function startExporter(
     scrape: async () => (await meter.scrape()).body.toString(),
     problems() {
       const features = monitor.current();
-      return features.useJobs().pageState(features.findings({ areAged: false })).findings.problems;
+      const alerts = monitor.alerts();
+      return features.useJobs().pageState(features.findings({ areAged: false }, alerts), alerts).findings.problems;
     },
     notes: () => monitor.current().useJobs().report({}, []).notes,
     async stop() {

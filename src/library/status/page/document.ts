@@ -1,6 +1,6 @@
 import { clockText, html, icon } from "./html.ts";
 import type { Layout } from "./layout.ts";
-import { renderBanner, renderMain, renderScope, renderTitle } from "./render.ts";
+import { banner, renderBanner, renderMain, renderScope, renderTitle } from "./render.ts";
 import type { Page } from "./view.ts";
 
 const ICONS = html`<svg hidden>
@@ -15,6 +15,12 @@ const ICONS = html`<svg hidden>
   <symbol id="i-live" viewBox="0 0 16 16"><circle cx="8" cy="8" r="4"/></symbol>
   <symbol id="i-pause" viewBox="0 0 16 16"><path d="M4 3h3v10H4zM9 3h3v10H9z"/></symbol>
 </svg>`;
+
+/** The style sheet shows this after a few seconds, unless the script has started. */
+const FROZEN = [
+  "This page is not live",
+  html`<p>Its script isn't running, so reload the page to see changes.</p>`,
+] as const;
 
 const KEYS = {
   "j k": "next or previous finding",
@@ -45,6 +51,7 @@ export function renderDocument(layout: Layout, page: Page): string {
     <span id="live" class="status">${icon("calm", "calm")} As of ${clockText(state.at, now)} UTC</span><button class="button needs-js" id="pause" type="button">Pause</button></div>
   <div class="tools needs-js"><button class="button quiet only-icon" id="help-open" type="button" aria-label="Keyboard shortcuts"><kbd>?</kbd></button></div>
 </div></header>
+<div class="without-js" id="frozen">${banner(FROZEN, false)}</div>
 ${renderBanner(layout, page)}${renderMain(layout, page)}
 <div class="vh" id="announcement" role="status"></div>
 <dialog id="help" aria-labelledby="help-title"><h2 id="help-title">Keyboard</h2><dl>${keys}</dl>

@@ -24,6 +24,8 @@ export interface Problem extends Summary {
   readonly id: string;
   /** Whether it passes the filter and belongs to the selected namespace. */
   matches(page: Pick<Page, "view">): boolean;
+  /** Describes only its objects that pass the filter. */
+  filtered?(page: Pick<Page, "view">): Summary;
   /** The list with its details, which its row links to. */
   readonly list: string;
   /** Replaces the usual row. Problems with the same key share a row, so it must name them all. */

@@ -48,7 +48,7 @@ function rows(page: Page, problems: readonly Problem[]): Html {
     Map.groupBy(problems, ({ id, row }) => row?.key ?? id).values(),
     ([first]) => first as Problem,
   );
-  return html`<ol class="rows">${firsts.map((problem) => problem.row?.render(page) ?? plainRow(page, problem))}</ol>`;
+  return html`<ol class="rows">${firsts.map((problem) => problem.row?.render(page) ?? plainRow(page, { ...problem, ...problem.filtered?.(page) }))}</ol>`;
 }
 
 function plainRow({ view, now, added }: Page, { id, tone, headline, why, since, list }: Problem): Html {

@@ -4,7 +4,7 @@ import { age, clockText, type Content, html, type Html, icon, type Tone } from "
 import { assess, type Assessment, type Layout, MAY_BE_OUTDATED, outageSummary, type Section } from "./layout.ts";
 import { matchingProblems, otherProblems, PROBLEMS } from "./problem-list.ts";
 import type { PageState } from "./state.ts";
-import { command, isFiltered, isSearching, linkTo, type Page, stateLine } from "./view.ts";
+import { command, filterText, isFiltered, isSearching, linkTo, type Page, stateLine } from "./view.ts";
 
 export function renderMain(layout: Layout, page: Page): Html {
   const assessment = assess(layout, page.state);
@@ -27,10 +27,14 @@ function everything(layout: Layout, page: Page, assessment: Assessment): Html {
   const at = (place: Section["place"]): Content =>
     sections.filter((section) => section.place === place && !troubled.includes(section)).map(render);
   const top = summary ? summarySection(page, assessment) : matchingProblems(layout, page, assessment);
+  const [wide, narrow] = [[...troubled.map(render), at("wide")], at("narrow")];
+  // A page with findings says it in its list of problems.
+  const hasNoMatch = !findings && isFiltered(page.view) && html`${wide}${narrow}`.text === "";
   return html`<div class="top" id="top">${top}${counters(layout, page, assessment)}</div>
+    ${hasNoMatch && html`<p class="empty" id="no-match">Nothing matches ${filterText(page.view)}.</p>`}
     ${findings && summary && otherProblems(page, assessment)}${at("top")}${notes(layout, page)}
-    <div class="lower" id="lower"><div>${troubled.map(render)}${at("wide")}</div>
-    <div class="narrow">${at("narrow")}</div></div>`;
+    <div class="lower" id="lower"><div>${wide}</div>
+    <div class="narrow">${narrow}</div></div>`;
 }
 
 /** Returns the sections of the two columns that have a problem or an unknown, the critical ones first. */

@@ -22,7 +22,10 @@ afterEach(async () => {
 });
 
 /** Starts a controller that creates a Job for each ConfigMap. Its caches have this lag from its first write on. Returns a reader of its page. */
-async function start(lagMs: number, options: Partial<ManagerOptions> = {}): Promise<() => Promise<string>> {
+async function start(
+  lagMs: number,
+  options: Partial<ManagerOptions> = {},
+): Promise<(query?: string) => Promise<string>> {
   const runner = new Controller("runner", {
     for: resources.configMaps,
     owns: [resources.jobs],
@@ -53,7 +56,7 @@ async function start(lagMs: number, options: Partial<ManagerOptions> = {}): Prom
   await cluster.settle({ advance: 1_000 });
   cluster.objects.create(resources.configMaps, { metadata: { name: "a" } });
   await cluster.settle();
-  return async () => (await fetch(`${status}/`)).text();
+  return async (query = "") => (await fetch(`${status}/${query}`)).text();
 }
 
 function textOf(markup = ""): string {
@@ -98,7 +101,13 @@ describe("the page of a Manager", () => {
     const page = await read();
     expect(headlineOf(page)).toBe(ALL_CLEAR);
     expect(sectionOf(page, "skips")).toContain("jobs.batch in runner, with 1 waiting object 4 80% 19 s");
-    expect(page).not.toContain('class="banner"');
+    expect(page).toContain('<div id="banner" role="status"></div>');
+  });
+
+  it("says so if nothing matches its filter", async () => {
+    const read = await start(0);
+    expect(await read("?q=nowhere")).toContain("Nothing matches &#34;nowhere&#34;.");
+    expect(await read("?q=runner")).not.toContain("Nothing matches");
   });
 
   it("names a lagging cache and the wait, until the write has arrived", async () => {

@@ -13,7 +13,7 @@ export const SAMPLE_EVERY_MS = 2_000;
 /** A command costs much more CPU time than a request. */
 const COMMAND_EVERY = 10;
 const REPORT_EVERY_MS = 60_000;
-const ALL_CLEAR = new Set(["Nothing is stuck", "There are no Jobs"]);
+const ALL_CLEAR = new Set(["Nothing is stuck"]);
 /** The page gives no all-clear for a target without cache versions, which kube-controller-manager is before 1.37. */
 const UNMEASURED_TARGET = new RegExp(`${TARGET}.*no cache versions`);
 /** Longer than the time between two scrapes, in which a target that starts may add caches. */

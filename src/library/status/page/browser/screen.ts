@@ -4,7 +4,7 @@ import { ageText, clockText, html, type Html, icon } from "../html.ts";
 import { assess, type Layout } from "../layout.ts";
 import { banner, renderBanner, renderMain, renderScope, renderTitle } from "../render.ts";
 import type { PageState } from "../state.ts";
-import { type Page, parseView, queryOf, searchOf, type View } from "../view.ts";
+import { isSearching, type Page, parseView, queryOf, searchOf, type View } from "../view.ts";
 import { Connection } from "./connection.ts";
 import { HeldRows } from "./held-rows.ts";
 
@@ -45,7 +45,11 @@ export class Screen {
   update({ force }: { force: boolean }): void {
     const { state } = this.connection;
     const before = this.#shown;
-    if (!state || (this.#isPaused && before && !force)) return;
+    if (!state) return;
+    // Even a paused page needs one new state to answer a search.
+    const { view } = this;
+    const isAnswer = before && isSearching({ state: before, view }) && !isSearching({ state, view });
+    if (this.#isPaused && before && !force && !isAnswer) return;
     this.#shown = state;
     this.#noteAdded(state, before);
     this.#draw({ mayHold: !force });
