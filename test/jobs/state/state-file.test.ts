@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
 import { savedAlert } from "../../../src/jobs/alerts/workload-alert.ts";
@@ -198,7 +198,9 @@ describe("the file with saved ages", () => {
     await using crashed = await start();
     const [before = ""] = await findingsOf(crashed);
     await cluster.settle({ advance: MINUTE });
-    while (!readFileSync(path(), "utf8").includes('"states":[[')) await nextTurn();
+    // Writes take real time, and the next one is only scheduled after the last.
+    while (!(await readFile(path(), "utf8").catch(() => "")).includes('"states":[['))
+      if (!existsSync(`${path()}.new`)) await cluster.settle({ advance: 1_000 });
     await using sidecar = await start();
     expect(await findingsOf(sidecar)).toEqual([before.replace("pending", "stuck")]);
   });

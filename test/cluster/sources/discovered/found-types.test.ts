@@ -367,14 +367,21 @@ describe.each([
     expect(stateOf(await look())).toEqual({ widgets: "forbidden", gadgets: 2 });
   });
 
-  it.each([30, 100])("keep the objects of one that has failed for %i s, until a list succeeds", async (seconds) => {
+  it.each([30, 100])("keep the objects of one that has failed for %i s", async (seconds) => {
     const look = await open();
-    const fault = cluster.faults.failRequests({ match: widgets, status: 500 });
+    cluster.faults.failRequests({ match: widgets, status: 500 });
     cluster.faults.breakWatches(widgets);
     await cluster.settle({ advance: seconds * 1_000 });
     const seen = await look();
     expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
     expect(seen.observer.types.get(typeOf(seen))?.size).toBe(2);
+  });
+
+  it.each([30, 100])("catch up with one that has failed for %i s", async (seconds) => {
+    const look = await open();
+    const fault = cluster.faults.failRequests({ match: widgets, status: 500 });
+    cluster.faults.breakWatches(widgets);
+    await cluster.settle({ advance: seconds * 1_000 });
     cluster.objects.delete(widgets, { namespace: "default", name: "widget-0" });
     fault.stop();
     await cluster.settle({ advance: 2 * MINUTE });
