@@ -112,7 +112,7 @@ describeReal("the status page", ["chromium"], () => {
     await shows(page, "#cronjobs-section", "weekly");
     await page.fill("#q", "");
     await page.selectOption("#namespace", "test");
-    await stage.until(page, ".row", "job/last");
+    await stage.until(page, ".row", /last\s+Job in test,/);
 
     await visit(page, `${stage.url}?finding=test/Job/last/image-pull`);
     expect([await page.innerText("#banner"), await page.innerText(".members")]).toEqual([
