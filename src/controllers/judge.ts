@@ -70,7 +70,7 @@ function isOver(
   { problems, now }: ControllerJudgment,
 ): boolean {
   const lookedMs = now - (problem.unseenMs ?? Number.NEGATIVE_INFINITY);
-  const isUndecided = row?.status === "pending" || row?.status === "unknown";
+  const isUndecided = row?.findingAt !== undefined || row?.status === "pending" || row?.status === "unknown";
   return problems.canSee(problem) && lookedMs >= (problem.isRestored && isUndecided ? SECOND_LOOK_MS : FIRST_LOOK_MS);
 }
 

@@ -113,7 +113,7 @@ export class Problems<D> {
     this.#coverage = coverage;
     for (const problem of this.#problems.values()) {
       if (!this.#remembered(problem.id, now)) this.gone(problem.id);
-      else if (problem.state !== "recovering" && !this.canSee(problem)) {
+      else if (!this.canSee(problem)) {
         const state = this.#hasExpired(problem, problem.seenMs, now) ? "expired" : problem.state;
         this.#set({ ...problem, state, unseenMs: now });
       }

@@ -90,6 +90,43 @@ describe("a controller's finding", () => {
     }
   });
 
+  it("ends a minute after its type is back, even if a newer change is still waiting", async () => {
+    const fault = cluster.faults.failRequests({ match: { resource: "gadgets", verb: ["list", "watch"] }, status: 500 });
+    cluster.faults.breakWatches(gadgets);
+    await wait(0.2);
+    expect((await row()).finding.lastSeenAt).toBeDefined();
+    await reconcile("shop");
+    cluster.objects.patch(gadgets, "bank/api", { spec: { size: 1 } });
+    fault.stop();
+    await wait(2.5);
+    expect(await row()).toMatchObject({ findingAt: expect.any(String), finding: null });
+  });
+
+  it("stays after a restart while a young wait may be the same fault", async () => {
+    await sidecar.stop();
+    await reconcile("shop");
+    cluster.objects.patch(gadgets, "bank/api", { spec: { size: 1 } });
+    await start();
+    await wait(2.5);
+    expect((await row()).finding.lastSeenAt).toBeDefined();
+    await reconcile("bank");
+    await wait(0.1);
+    expect((await row()).finding).toBeNull();
+  });
+
+  it("is current while a conversion webhook fails, because the failing list shows it", async () => {
+    await reconcile("shop");
+    cluster.objects.patch(gadgets, "bank/api", { spec: { size: 1 } });
+    await wait(1);
+    const message =
+      'conversion webhook for example.org/v1, Kind=Gadget failed: Post "https://hook.ops.svc:443/convert": service "hook" not found';
+    cluster.faults.failRequests({ match: { resource: "gadgets" }, status: 500, message });
+    cluster.faults.breakWatches(gadgets);
+    await wait(20);
+    const { finding } = await row();
+    expect([finding.cause, finding.lastSeenAt]).toEqual(["webhook-failed", undefined]);
+  });
+
   it("expires a day after its type was forbidden", async () => {
     cluster.forbid({ resource: "gadgets" });
     cluster.faults.breakWatches(gadgets);
@@ -105,4 +142,16 @@ describe("a controller's finding", () => {
     await wait(2);
     expect(await row()).toBeUndefined();
   });
+});
+
+it("a sidecar that is still listing a discovered type isn't fine", async () => {
+  await sidecar.stop();
+  await reconcile("shop");
+  stateDir = folderOf({});
+  cluster.faults.slowRequests({ match: { resource: "gadgets" }, ms: 8_000 });
+  await start();
+  await wait(0.2);
+  expect((await sidecar.json("/api/v1/controllers")).conclusion).toBe("unknown");
+  await wait(1);
+  expect((await sidecar.json("/api/v1/controllers")).conclusion).toBe("fine");
 });

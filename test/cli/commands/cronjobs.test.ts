@@ -276,3 +276,22 @@ it.each([
   const dump = jsonList([{ ...cronJob, metadata }, wireRun("other", "2026-01-09T10:00:00Z", "Complete")]);
   for (const command of ["jobs", "cronjobs"]) expect((await run([command, "--exit-code"], dump)).code).toBe(code);
 });
+
+it("doesn't call a CronJob stuck for a long run that may be healthy", async () => {
+  const startTime = "2026-01-05T00:00:00Z";
+  const job = { ...wireRun("train", startTime, "Complete"), status: { startTime, active: 1, ready: 1 } };
+  const { name, namespace, uid } = job.metadata;
+  const owner = { apiVersion: "batch/v1", kind: "Job", name, uid, controller: true };
+  const pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "train-x", namespace, uid: "pod", creationTimestamp: startTime, ownerReferences: [owner] },
+    spec: { nodeName: "node-1", containers: [{ name: "main" }] },
+    status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+  };
+  const status = { lastScheduleTime: startTime, active: [{ name, namespace, uid }] };
+  const objects = [wireCronJob("train", { schedule: "0 0 5 * *" }, status), job, pod];
+  const { findings } = JSON.parse((await run(["jobs", "-o", "json"], jsonList(objects))).out);
+  expect(findings).toContainEqual(expect.objectContaining({ reason: "RunsLong", state: "stuck" }));
+  expect((await cronJobsOf(...objects))[0]?.stuckRuns).toBeUndefined();
+});
