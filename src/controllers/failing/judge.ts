@@ -103,7 +103,7 @@ function describe(
   { object, failed }: TrackedFailure,
   context: JudgeContext,
 ): FailingObject {
-  const isUnreadable = failed.isStatusUnreadable && !failed.fault;
+  const isUnreadable = failed.isStatusUnreadable === true;
   return {
     kind: type.kind,
     resource: pluralOf(type),

@@ -50,6 +50,6 @@ function blocks({ runs }: CronJobSummary, { object, severity }: Finding): boolea
   return severity !== "info" && runs.some(({ job, result }) => job === object.name && result === "running");
 }
 
-function isOfStuckRun({ object, state, mayBeHealthy }: Finding): boolean {
-  return object.kind === "Job" && state === "stuck" && !mayBeHealthy;
+function isOfStuckRun({ object, state }: Finding): boolean {
+  return object.kind === "Job" && state === "stuck";
 }

@@ -526,3 +526,17 @@ describe("the types in a recording of an earlier release", () => {
     expect(digests.unchecked()).toEqual([]);
   });
 });
+
+it("a watched source hasn't settled while a type with a slot is still being listed", async () => {
+  cluster.faults.slowRequests({ match: widgets, ms: 4_000 });
+  const options = optionsOf([]);
+  const source = new WatchedSource({ ...options, lagBudgetMs: 1_000, targetIntervalMs: 1_000 }, options.env);
+  source.digests.follow(new Observer());
+  runUntilEnd((signal) => Promise.all(source.tasks().map((task) => task.run({ signal }))));
+  const hasSettled = async (advance) => {
+    await cluster.settle({ advance });
+    const [isSettled] = await Promise.all([source.settle(new AbortController().signal), cluster.settle()]);
+    return isSettled;
+  };
+  expect([await hasSettled(6_000), await hasSettled(10_000)]).toEqual([false, true]);
+});
