@@ -35,7 +35,7 @@ export interface FindRacesOptions {
   readonly delayMs?: number;
   /** The only type to delay, such as `jobs`. Defaults to each type that the program watches, in turn. */
   readonly resource?: string;
-  /** The kinds of lateness, as for `--try`. Defaults to all. */
+  /** The kinds of lateness, as for `--try`. Defaults to `late` and `answers`. */
   readonly try?: readonly Lateness[];
   /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program continues after pauses. */
   readonly settleMs?: number;

@@ -95,7 +95,7 @@ describeReal("the control plane of a trial", ["etcd", "kube-apiserver", "kubectl
     const stop = new AbortController();
     using _ = { [Symbol.dispose]: () => stop.abort() };
     const mirror = new Mirror(api, undefined, stop.signal);
-    simulate(api, mirror, { endsPods: true, managedTypes: new Set(), clock: systemClock, signal: stop.signal });
+    simulate(api, mirror, { managedTypes: new Set(), clock: systemClock, signal: stop.signal });
     await mirror.follow({ group: "apps", version: "v1", resource: "statefulsets" });
     const labels = { app: "web" };
     const containers = [{ name: "main", image: "a", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
@@ -109,7 +109,9 @@ describeReal("the control plane of a trial", ["etcd", "kube-apiserver", "kubectl
       },
     });
     const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "a" }] };
-    await api.require("POST", `${CORE}/pods`, { metadata: { name: "task" }, spec });
+    await mirror.follow({ group: "batch", version: "v1", resource: "jobs" });
+    const job = { metadata: { name: "task" }, spec: { template: { spec } } };
+    await api.require("POST", "/apis/batch/v1/namespaces/default/jobs", job);
     const podIPs = [{ ip: expect.stringMatching(/^198\.51\.100\./) }];
     const pods = ["Succeeded", "Running"].map((phase) => ({
       spec: { nodeName: "stalewatch-race" },

@@ -61,7 +61,7 @@ export function testGate(name: keyof typeof CASES, server: "real" | "embedded"):
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
     // A real API server keeps the field that raises the generation only if the trial has added it to the type.
     expect(project.stdout).not.toContain("incrementing the generation");
-    expect(project.stderr.includes("delivered together, with copies and a deleted child")).toBe(isReal);
+    expect(project.stderr.includes("delayed by 2s, with a deleted child")).toBe(isReal);
     expect(project.remains()).toEqual([]);
   });
 }

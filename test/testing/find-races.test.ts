@@ -133,10 +133,7 @@ const restless: Reconcile = async ({ object, write, now, requeue }) => {
 describe("findRaces", () => {
   it.each([
     ["duplicate", expect.stringMatching(/^jobs.batch: created jobs.batch\/a-\*: \d instead of 1$/)],
-    [
-      "finalizer",
-      "jobs.batch: let tasks.example.com/a-brief go while one of its children was still there: jobs.batch/a-brief",
-    ],
+    ["finalizer", "jobs.batch: let tasks.example.com/a go while one of its children was still there: jobs.batch/a"],
     ["twice", "tasks.example.com: created jobs.batch/a: 2 instead of 1"],
   ] as const)("finds the race %s, and none with the gate", async (name, difference) => {
     expect(differencesOf(await trial(RACES[name], false))[0]).toEqual(difference);
@@ -148,7 +145,7 @@ describe("findRaces", () => {
       unstable: [],
       unconfirmed: [],
       alsoTried: expect.arrayContaining([expect.stringMatching(/^responses to writes of jobs.batch/)]),
-      runs: expect.toSatisfy((runs: number) => runs === 15 || runs === 16),
+      runs: expect.toSatisfy((runs: number) => runs === 13 || runs === 14),
       exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
       samples: [expect.objectContaining({ name: "a", failed: false })],
       lastingErrors: [],
@@ -173,12 +170,12 @@ describe("findRaces", () => {
     expect((await trial(deleting, false, { resource: "jobs", try: ["late"] })).races).toHaveLength(races);
   });
 
-  it("reports for an early finalizer that the trial deleted its own copy", async () => {
+  it("reports for an early finalizer that the trial deleted the owner early", async () => {
     const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
-    expect(race?.harm).toContain("a copy of the sample, which the trial deleted");
-    expect(race?.cause).toMatch(/^the controller changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);
+    expect(race?.harm).toContain("The trial deleted the owner just after");
+    expect(race?.cause).toMatch(/^the controller changed tasks.example.com\/a \(metadata.finalizers\), while/);
     expect(race?.timeline.map(({ text }) => text)).toContain(
-      "an event triggered a reconcile: the scenario deleted tasks.example.com/a-brief",
+      "the watch reported that the scenario deleted tasks.example.com/a",
     );
   });
 
@@ -187,7 +184,7 @@ describe("findRaces", () => {
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([
       { seconds: 0, text: `the controller created jobs.batch/${first}` },
-      { seconds: 0.2, text: "an event triggered a reconcile: the scenario touched tasks.example.com/a" },
+      { seconds: 0.2, text: "the watch reported that the scenario touched tasks.example.com/a" },
       {
         seconds: 0.2,
         text: expect.stringMatching(/^before that was delivered, the controller created jobs.batch\/a-/),
@@ -363,7 +360,7 @@ const claimsSettings: Reconcile = async ({ object, live, write, requeue }) => {
 describe("a program whose objects fight over a ConfigMap", () => {
   const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
 
-  it("is tried if only the trial's own copy begins the fight", async () => {
+  it("is tried if there is only one of them", async () => {
     const result = await trial(claimsSettings, true, { samples: [settings, TASK] });
     expect(result).toMatchObject({ races: [], delayed: ["tasks.example.com"] });
   });

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../library/base/index.ts";
 import { DEFAULT_SUITE_DELAY_MS } from "../../race/suite/index.ts";
-import { DEFAULT_DELAY_MS, type Lateness, LATENESSES } from "../../race/trial/index.ts";
+import { DEFAULT_DELAY_MS, DEFAULT_LATENESSES, type Lateness, LATENESSES } from "../../race/trial/index.ts";
 import { duration, flag, type Flag, type Flags, list, oneOf, text, toggle } from "../flags/definition.ts";
 import { outputFlags, type OutputSettings } from "../output.ts";
 
@@ -79,7 +79,7 @@ export const raceFlags: Flags<RaceSettings> = {
       "burst. 'answers' delays the response to a write until after its watch event. If you select only 'late', " +
       "race also skips its extra scenarios, such as deleting and recreating the sample objects",
     oneOf(...LATENESSES),
-    { ...ONLY_FLAG, default: LATENESSES },
+    { ...ONLY_FLAG, default: DEFAULT_LATENESSES },
   ),
   settleMs: flag(
     "--settle DURATION",
@@ -110,7 +110,7 @@ export const raceFlags: Flags<RaceSettings> = {
   accept: repeatable(
     "--accept PATTERN",
     "do not let a known race change the exit code. PATTERN matches the title of a difference in the report, " +
-      "and * matches any text, as in 'created pods/web-*'",
+      "where * matches any text and [*] matches an asterisk, as in 'created pods/web-[*]'",
   ),
   ...outputFlags,
 };

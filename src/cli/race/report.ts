@@ -86,7 +86,7 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
   const races = result.races.map((race) => ({
     ...withMaskedTexts(race, secrets),
     command: commandToRepeat(race, result.delaySeconds * 1_000, started),
-    accepted: isAccepted(race, settings.accept),
+    accepted: isAccepted(race.differences, settings.accept),
   }));
   const masked = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
   const report = concluded(masked, raceEvidence(masked));

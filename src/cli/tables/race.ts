@@ -5,7 +5,8 @@
 import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import { shellQuoted } from "../../cluster/findings/index.ts";
 import {
-  causesOf,
+  exactPattern,
+  titlesToAccept,
   LISTEN_MS,
   type SampleState,
   describeAttempt,
@@ -63,8 +64,8 @@ function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal
   const others = otherDifferences(race);
   const logged = race.logged.filter((line) => !race.timeline.some(({ text }) => text.endsWith(line)));
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
-  const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
-  const commands = [`Repeat it: ${command}`, `To accept it until it is fixed: ${[...flags].join(" ")}`];
+  const flags = titlesToAccept(race.differences).map((title) => `--accept ${shellQuoted(exactPattern(title))}`);
+  const commands = [`Repeat it: ${command}`, `To accept it until it is fixed: ${flags.join(" ")}`];
   return [
     raceTitle({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario, terminal),
     indented([quoted(harm, MAX_HARM_LENGTH), ...(cause === "" ? [] : [`Cause: ${cause}`])], "  "),

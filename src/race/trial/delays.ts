@@ -6,6 +6,9 @@ export const LATENESSES = ["late", "together", "answers"] as const;
 /** `late`: each event comes late. `together`: events are held and delivered together. `answers`: the response to a write comes after its event. */
 export type Lateness = (typeof LATENESSES)[number];
 
+/** `together` hasn't found a bug in a real program that the other kinds missed, so the user has to ask for it. */
+export const DEFAULT_LATENESSES: readonly Lateness[] = ["late", "answers"];
+
 /** One kind of lateness for one resource type. */
 export interface Delay {
   readonly lateness: Lateness;

@@ -6,7 +6,7 @@
 // from the baseline, and a race is a deviation that repeats. The mirror is the trial's own cache of the cluster, which is never delayed.
 // Start with trial.ts: `play/` plays the runs that `judge/` asks for, and `report/` turns their records into the result. Each of these imports
 // only those before it. Below them, `simulation/` replaces the controllers of a cluster, and `cluster/` talks to its API server.
-export { causesOf, fitsGlob, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
+export { exactPattern, fitsGlob, isAccepted, titlesToAccept, unmatchedPatterns } from "./judge/accepted.ts";
 export type * from "./result.ts";
 export {
   Api,
@@ -25,7 +25,7 @@ export { describeAttempt } from "./report/race.ts";
 export { InconclusiveError, MissingFeatureError } from "./judge/inconclusive.ts";
 export { LISTEN_MS } from "./play/limits.ts";
 export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./cluster/paths.ts";
-export { type Delay, type Lateness, LATENESSES } from "./delays.ts";
+export { DEFAULT_LATENESSES, type Delay, type Lateness, LATENESSES } from "./delays.ts";
 export { GENERATION_FIELD } from "./play/samples.ts";
 export { EVENT_VERBS, inJson } from "./play/recorder.ts";
 export { PROXY_NAME } from "./play/refusals.ts";

@@ -18,10 +18,10 @@ export type FactKind =
   | "value";
 
 /**
- * `samples` plays the samples and the script. `ending-pods` lets the pods end that may be tasks. `competition` adds copies and deletes a child.
+ * `samples` plays the samples and the script. `competition` increments the samples' generation, and deletes a child and its replacement.
  * `second-life` touches each sample before a late program has seen it, and creates the samples again after their deletion.
  */
-export type SceneName = "samples" | "ending-pods" | "competition" | "second-life";
+export type SceneName = "samples" | "competition" | "second-life";
 
 export interface RaceResult {
   /** What a delay has changed repeatedly, and what the control runs do not explain. */
@@ -56,7 +56,7 @@ export interface RaceResult {
   readonly unfinished?: { readonly reason: string; readonly log: readonly string[] };
 }
 
-/** A sample after the program's work, before the trial copies or deletes it. */
+/** A sample after the program's work, before the trial deletes it. */
 export interface SampleState {
   readonly resource: string;
   readonly name: string;
@@ -92,7 +92,7 @@ export interface Race {
   readonly scenario: SceneName;
   /** The difference that a user would notice first, with the message of its status. */
   readonly harm: string;
-  /** The write that has first caused it, and the change that the cache lacked. Empty if no write is to blame. */
+  /** The write that the controller shouldn't have made, and what its cache lacked. Empty if only states differ, or it crashed or never settled. */
   readonly cause: string;
   /** The actions come before the states. */
   readonly differences: readonly RaceDifference[];

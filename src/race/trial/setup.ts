@@ -86,8 +86,10 @@ export interface TrialSetup {
   readonly delayMs: number;
   /** The type to delay, such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
   readonly resource?: string | undefined;
-  /** The kinds of lateness to try. Defaults to all. `late` alone also leaves out the further scenes. */
+  /** The kinds of lateness to try. Defaults to `late` and `answers`. `late` alone also leaves out the further scenes. */
   readonly latenesses?: readonly Lateness[] | undefined;
+  /** The patterns of the races that the user accepts. The search on a type continues after such a race. */
+  readonly accept?: readonly string[] | undefined;
   /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly or pauses. */
   readonly settleMs?: number | undefined;
   /** The Go library that the program's binary contains. It selects the advice for a race. */

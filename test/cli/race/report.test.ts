@@ -10,7 +10,7 @@ const TEXT = `has logged ${VALUE}`;
 const RACE = {
   delayed: "pods",
   lateness: "late",
-  scenario: "ending-pods",
+  scenario: "second-life",
   differences: [{ kind: "created", title: TITLE, message: TEXT, resource: "pods", name: "orders-db-*" }],
   timeline: [{ seconds: 0, text: TEXT }],
   harm: TEXT,
@@ -37,7 +37,7 @@ const unfinished = { reason: `the controller has exited with ${VALUE}`, log: ["c
 async function print(result: object, flags: object = {}, env: Record<string, string> = {}) {
   const terminal = memoryTerminal(env);
   const secrets = new SecretValues();
-  for (const value of [VALUE, "ending-pods", "orders-db", "pods"]) secrets.add(Buffer.from(value));
+  for (const value of [VALUE, "second-life", "orders-db", "pods"]) secrets.add(Buffer.from(value));
   const paths = { installPaths: [], typePaths: [], samplePaths: ["a.yaml"] };
   const settings = { ...paths, delayMs: 1_000, accept: [], output: "table", ...flags };
   const started = { settings, program: ["manager", VALUE], variables: env, terminal, secrets };
@@ -67,7 +67,7 @@ describe("a value of a Secret that is in a name", () => {
     expect(races[0].differences).toMatchObject([{ title: TITLE, name: "orders-db-*" }]);
     expect(races[0].command).toContain("--workload orders-db --apply a.yaml --resource pods ");
     expect(unstable).toEqual([TITLE]);
-    expect((await print({})).stdout).toContain(`--accept '${TITLE}'`);
+    expect((await print({})).stdout).toContain("--accept 'created pods/orders-db-[*]'");
   });
 
   it.each([
@@ -91,5 +91,5 @@ it("the command that repeats a race has the paths of the servers, and no value o
   const env = { HOOK_URL: "https://hooks.example/a", KUBEBUILDER_ASSETS: "/opt/assets" };
   const [race] = JSON.parse((await print({}, { output: "json" }, env)).stdout).races;
   expect(race.command).toMatch(/^KUBEBUILDER_ASSETS=\/opt\/assets HOOK_URL="\$HOOK_URL" .*race --apply a.yaml /);
-  expect(race.scenario).toBe("ending-pods");
+  expect(race.scenario).toBe("second-life");
 });

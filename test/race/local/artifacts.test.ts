@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { prepareArtifacts, saveRun } from "../../../src/race/local/artifacts.ts";
 import { readTraits, SecretValues } from "../../../src/race/local/index.ts";
 import { ProcessOutput } from "../../../src/race/local/output.ts";
-import { isAccepted, unmatchedPatterns } from "../../../src/race/trial/index.ts";
+import { exactPattern, isAccepted, unmatchedPatterns } from "../../../src/race/trial/index.ts";
 import { linesOnlyIn } from "../../../src/race/trial/report/log-evidence.ts";
 import { folderOf } from "../../cluster/sources/files.ts";
 
@@ -145,7 +145,15 @@ describe("--accept", () => {
     [[...duplicate, "deleted pods/web-*"], ["created pods/web-*"], false],
     [["status Ready=True apps/web"], ["status *"], true],
   ])("of %j with %j is %s", (titles, patterns, expected) => {
-    expect(isAccepted(raceOf(...titles), patterns)).toBe(expected);
+    expect(isAccepted(raceOf(...titles).differences, patterns)).toBe(expected);
+  });
+
+  it.each([
+    ["created pods/web-*", "created pods/web-db-*"],
+    ["created pods/*", "created pods/web-*"],
+  ])("as printed for %s does not accept %s", (known, other) => {
+    const accepts = (title) => isAccepted(raceOf(title).differences, [exactPattern(known)]);
+    expect([accepts(known), accepts(other)]).toEqual([true, false]);
   });
 
   it("knows the patterns that match nothing", () => {

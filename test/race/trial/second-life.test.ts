@@ -73,7 +73,7 @@ it("a cache that starts on demand is a race, whose report fits one screen and be
   expect(lines.slice(0, 3)).toEqual([
     "Race with configmaps delayed by 1s, with an early update and recreated samples:",
     '  after the recreation of the samples, teams.example.com/red has phase=Failed: "red was deleted"',
-    "  Cause: the controller changed teams.example.com/red (status.phase, status.message), while its cache did not yet show that the controller created configmaps/red",
+    "  Also: after the recreation of the samples, teams.example.com/red lacks phase=Running",
   ]);
   expect(lines.length).toBeLessThan(40);
 });
@@ -81,9 +81,6 @@ it("a cache that starts on demand is a race, whose report fits one screen and be
 it("a status that still quotes a refused duplicate is a race, although the sample always fails", async () => {
   const { races } = await trial(quoting, false, { resource: "configmaps", try: ["late"] });
   expect(races[0].differences.map(({ title }) => title)).toEqual(["status refused-duplicate teams.example.com/red"]);
-  expect(races[0].timeline.map(({ text }) => text)).toContain(
-    "the controller tried to create configmaps/red, which already existed",
-  );
 });
 
 it.each([

@@ -22,7 +22,7 @@ const WAIT = { timeout: PATIENCE.timeoutMs, interval: 500 };
 async function simulated({ transport }: TrialCluster, signal: AbortSignal): Promise<{ api: Api; mirror: Mirror }> {
   const api = new Api(withNamespaceDefaults(new Api(transport, systemClock, signal)), systemClock, signal);
   const mirror = new Mirror(api, undefined, signal);
-  simulate(api, mirror, { endsPods: false, managedTypes: new Set(), clock: systemClock, signal });
+  simulate(api, mirror, { managedTypes: new Set(), clock: systemClock, signal });
   await Promise.all(
     [...Object.values(TYPES), { ...TYPES.pods, resource: "namespaces" }].map((type) => mirror.follow(type)),
   );

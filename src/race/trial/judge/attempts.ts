@@ -1,9 +1,8 @@
 // Chooses which delays to try after the first round of late events.
 //
-// An operator that watches ten types has up to 30 attempts per scene, each at least a full run. So we rank them,
+// An operator that watches ten types has up to 20 attempts per scene, each at least a full run. So we rank them,
 // starting with its main child, such as the Jobs that it creates, and the caller plays only the first few.
 import type { SceneName } from "../result.ts";
-import { COPY_SUFFIXES } from "../play/facts/facts.ts";
 import { LATENESSES, type Lateness } from "../delays.ts";
 import type { RunRecord, Scene } from "../play/run-record.ts";
 import { isSimulated } from "../simulation/index.ts";
@@ -17,8 +16,7 @@ export const MAX_FURTHER_ATTEMPTS = 6;
 
 export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
   samples: "",
-  "ending-pods": "pods that exit",
-  competition: "copies and a deleted child",
+  competition: "a deleted child",
   "second-life": "an early update and recreated samples",
 };
 
@@ -70,13 +68,10 @@ export function isTypeOfSample(runs: readonly RunRecord[], type: string): boolea
 }
 
 /**
- * Whether the program ignored everything after we incremented the generation. That happens if its client can't decode
- * the field that we added.
+ * Whether the program ignored the deletion of its child. That happens if its client can't decode the field that we
+ * added to increment the generation.
  */
 export function hasStalled({ writes }: RunRecord): boolean {
-  const firstDisturbance = writes.findIndex(
-    ({ actor, verb, name }) =>
-      actor === "scenario" && (verb === "deleted" || COPY_SUFFIXES.some((suffix) => name.endsWith(suffix))),
-  );
-  return firstDisturbance >= 0 && !writes.slice(firstDisturbance).some(({ actor }) => actor === "program");
+  const deletion = writes.findIndex(({ actor, verb }) => actor === "scenario" && verb === "deleted");
+  return deletion >= 0 && !writes.slice(deletion).some(({ actor }) => actor === "program");
 }

@@ -3,6 +3,9 @@
 // Suppose that both baseline runs create one Job, and a delayed run creates two. That's a deviation, which suspects.ts
 // then tries to repeat. If the baseline runs had created one and three, the count would prove nothing, so we'd ignore
 // it. Most of this file deals with such noise, because correct programs also vary from run to run.
+//
+// Objects are counted per type, and their names only describe a difference. A program that takes a spare object in one
+// run and creates its own in another has done the same work.
 import type { FactKind } from "../result.ts";
 import { hasCountedUp } from "../play/facts/contents.ts";
 import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
@@ -11,7 +14,7 @@ import { usuallyLeft, withoutUsuallyLeft } from "./left-children.ts";
 
 /** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
 export interface Deviation {
-  /** Identifies the deviation across runs. Too many and too few of one fact have different keys. */
+  /** Identifies the deviation across runs, regardless of names. Too many and too few of one fact have different keys. */
   readonly key: string;
   /** The first fact too many, or else the first that is missing. */
   readonly fact: Fact;
@@ -21,10 +24,7 @@ export interface Deviation {
   readonly isDisputed: boolean;
   /** What the runs without a delay have instead of the value of the fact. */
   readonly usual?: Fact | undefined;
-  /**
-   * The counts to print. Unlike `expected` and `actual`, they include excused writes, and for the name `*` they usually
-   * cover the whole type.
-   */
+  /** The counts to print. Unlike `expected` and `actual`, they include excused writes, and only cover the fact's name. */
   readonly reported?: ReportedCounts;
 }
 
@@ -68,10 +68,7 @@ export class Baseline {
   constructor(outcomes: readonly RunFacts[], retriedTypes: ReadonlySet<string> = new Set(), skippingSteps = 0) {
     this.retriedTypes = retriedTypes;
     this.#skippingSteps = skippingSteps;
-    // A name is stable if the first two runs both have it. Later runs don't count, because they could otherwise change
-    // the key of a deviation that we're already trying to repeat.
-    const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
-    this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
+    this.#stableNames = recurringNames(outcomes);
     this.leftChildren = usuallyLeft(outcomes.map(({ facts }) => facts));
     this.#hasQuotedDuplicate = outcomes.some(({ facts }) => facts.some(({ status }) => status === DUPLICATE_QUOTE));
     this.#outcomes = outcomes;
@@ -87,7 +84,7 @@ export class Baseline {
   get unstable(): readonly Fact[] {
     const differing = [...this.#examples]
       .filter(([key, { status }]) => status !== DUPLICATE_QUOTE && !this.#isStable(key))
-      .map(([, fact]) => fact);
+      .map(([, fact]) => named(fact, new Set()));
     const isConsequence = (fact: Fact): boolean =>
       differing.some((other) => other.kind === "remains" && isSameTypeAndStep(other, fact));
     return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
@@ -98,27 +95,34 @@ export class Baseline {
     return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
   }
 
-  deviationsOf({ facts, finishedSteps }: RunFacts): readonly Deviation[] {
+  /**
+   * Returns how a run deviates. A count that differs gives one deviation for each name that contributes to it. The
+   * `repetitions` of the run show which of its extra objects have the same name every time.
+   */
+  deviationsOf({ facts, finishedSteps }: RunFacts, repetitions: readonly RunFacts[] = []): readonly Deviation[] {
+    const names = this.#stableNames.union(recurringNames(repetitions));
     const groups = this.#group(facts);
     const examples = [...new Map([...this.#examples, ...examplesIn(groups)])];
     const compared = examples.filter(([, { step }]) => step === undefined || finishedSteps.includes(step.position));
     const all = compared.flatMap(([key, example]) => {
       const own = groups.get(key) ?? [];
-      return (
-        (example.kind === "value"
-          ? this.#valueDeviation(key, example, own)
-          : this.#countDeviation(key, example, own, facts)) ?? []
-      );
+      if (example.kind === "value") return this.#valueDeviation(key, example, own) ?? [];
+      return this.#countDeviations(key, example, facts, names);
     });
+    const remaining = compared.filter(([, { kind }]) => kind === "remains");
+    const hasUsualCount = (key: string): boolean =>
+      this.#countsOf(key).every((count) => count === (groups.get(key)?.length ?? 0));
     // If an object is missing or extra, its fields differ too. Reporting them as well would only add noise.
-    const counted = compared.filter(([key]) =>
-      this.#countsOf(key).some((count) => count !== (groups.get(key)?.length ?? 0)),
-    );
-    const otherObjects = counted.map(([, fact]) => fact).filter(({ kind }) => kind === "remains");
+    const otherObjects = remaining.filter(([key]) => !hasUsualCount(key)).map(([, fact]) => fact);
+    // If one object took another's place, so do the fields of any object that refers to it.
+    const swaps = remaining.filter(([key]) => hasUsualCount(key) && this.#hasOtherNames(key, groups.get(key)));
+    const isComparable = (fact: Fact): boolean =>
+      !otherObjects.some((other) => isSameTypeAndStep(other, fact)) &&
+      !swaps.some(([, { step }]) => step?.position === fact.step?.position);
     const ahead = all.filter(isFurtherAlong).map(({ fact }) => fact);
     return all
       .filter(({ fact }) => !this.#isStatusOfRetry(fact))
-      .filter(({ fact }) => fact.field === undefined || !otherObjects.some((other) => isSameTypeAndStep(other, fact)))
+      .filter(({ fact }) => fact.field === undefined || isComparable(fact))
       .filter(
         ({ fact }) => !fact.field?.startsWith("status.") || !ahead.some((other) => isSameTypeAndStep(other, fact)),
       );
@@ -133,36 +137,47 @@ export class Baseline {
     return isStatus && this.retriedTypes.has(resource);
   }
 
-  #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {
-    const actual = own.length;
+  #hasOtherNames(key: string, own: readonly Fact[] = []): boolean {
+    const nameOf = (fact: Fact): string => objectOf(named(fact, this.#stableNames));
+    return this.#runs.some((run) => without(own, run.get(key) ?? [], nameOf).length > 0);
+  }
+
+  /** Returns undefined if the count of such facts says nothing about a race. */
+  #usualCount(key: string, example: Fact, actual: number): ReturnType<typeof chooseUsualCount> {
     const counts = this.#countsOf(key);
     if (example.status === DUPLICATE_QUOTE && this.#hasQuotedDuplicate) return undefined;
     const usual = chooseUsualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
-    if (!usual || usual.expected === actual) return undefined;
     // Correct programs also rewrite their children. That's only suspicious if the value is random, like a password, and
     // the baseline never replaces it.
-    if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
-      return undefined;
-    const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
+    const isSuspicious = usual?.expected === 0 && this.randomFields.has(typeAndField(example));
+    return example.kind !== "replaced" || isSuspicious ? usual : undefined;
+  }
+
+  #countDeviations(key: string, example: Fact, all: readonly Fact[], names: ReadonlySet<string>): readonly Deviation[] {
     const run = this.#counted(key, all);
+    const actual = run.counted.length;
+    const usual = this.#usualCount(key, example, actual);
+    if (!usual || usual.expected === actual) return [];
     const usualRuns = this.#outcomes
       .map(({ facts }) => this.#counted(key, facts))
       .filter(({ counted }) => !usual.isDisputed || counted.length === usual.expected);
-    const reported = countsOfReport(example, run, usualRuns);
-    if (actual > usual.expected) {
-      const fact = without(own, others, objectOf)[0] as Fact;
-      return exceedsInFull(run, usualRuns) ? { ...usual, key: `more ${key}`, actual, fact, reported } : undefined;
-    }
+    const isMore = actual > usual.expected;
+    if (isMore && !exceedsInFull(run, usualRuns)) return [];
     // A program that skips an intermediate state creates and deletes fewer objects, which is harmless. If that leaves
     // something undone, it shows up as a state.
-    if (example.step === undefined || this.#mayBeOfSkippedGeneration(example, all)) return undefined;
-    return {
-      ...usual,
-      key: `less ${key}`,
-      actual,
-      reported,
-      fact: { ...(without(others, own, objectOf)[0] as Fact), write: undefined },
-    };
+    if (!isMore && (example.step === undefined || this.#mayBeOfSkippedGeneration(example, all))) return [];
+
+    const own = run.counted.map((fact) => named(fact, names));
+    const typical = usualRuns.find(({ counted }) => counted.length === usual.expected)?.counted ?? [];
+    const others = typical.map((fact) => named(fact, names));
+    const differing = isMore
+      ? without(own, others, objectOf)
+      : without(others, own, objectOf).map((fact) => ({ ...fact, write: undefined }));
+    return Array.from(Map.groupBy(differing, (fact) => fact.field ?? fact.name).values(), ([first]) => {
+      const fact = first as Fact;
+      const reported = countsOfReport(fact, run, usualRuns);
+      return { ...usual, key: `${isMore ? "more" : "less"} ${key}`, actual, fact, reported };
+    });
   }
 
   /** A program that keeps one child per generation has one fewer if it only sees the second. It must still have the newest. */
@@ -171,7 +186,7 @@ export class Baseline {
     const siblingsIn = (facts: readonly Fact[] = []): readonly Fact[] =>
       facts
         .filter((fact) => fact.kind === "remains" && isSameTypeAndStep(fact, missing))
-        .map((fact) => this.#named(fact));
+        .map((fact) => named(fact, this.#stableNames));
     // Objects are listed in the order of their first write.
     const newest = siblingsIn(this.#outcomes[0]?.facts).at(-1);
     return siblingsIn(all).some(({ name }) => name === newest?.name);
@@ -206,35 +221,37 @@ export class Baseline {
   }
 
   #counted(key: string, facts: readonly Fact[]): CountedRun {
-    const keyFacts = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(this.#named(fact)) === key);
-    return { facts, counted: keyFacts.filter(isCompared), excused: keyFacts.filter((fact) => !isCompared(fact)) };
+    const keyFacts = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(fact) === key);
+    return { counted: keyFacts.filter(isCompared), excused: keyFacts.filter((fact) => !isCompared(fact)) };
   }
 
   /** Groups the facts that are counted together. */
   #group(facts: readonly Fact[]): FactGroups {
-    const compared = this.#withoutLeftChildren(facts).filter(isCompared);
-    return Map.groupBy(
-      compared.map((fact) => this.#named(fact)),
-      keyOfGroup,
-    );
+    return Map.groupBy(this.#withoutLeftChildren(facts).filter(isCompared), keyOfGroup);
   }
 
   #withoutLeftChildren(facts: readonly Fact[]): readonly Fact[] {
     return facts.flatMap((fact) => withoutUsuallyLeft(fact, this.leftChildren) ?? []);
   }
+}
 
-  /** Names that differ between runs count as one name, `*`. */
-  #named(fact: Fact): Fact {
-    return this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" };
-  }
+/** Returns the objects that at least two of the runs have. Any other name may be random. */
+function recurringNames(runs: readonly RunFacts[]): ReadonlySet<string> {
+  const names = runs.flatMap(({ facts }) => [...new Set(facts.filter(isCompared).map(objectOf))]);
+  return new Set(names.filter((name, index) => names.indexOf(name) < index));
+}
+
+/** Replaces the fact's name with `*`, unless its object is among the `names`. */
+function named(fact: Fact, names: ReadonlySet<string>): Fact {
+  return names.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" };
 }
 
 function isCompared({ isExcused }: Fact): boolean {
   return !isExcused;
 }
 
-function keyOfGroup({ kind, resource, name, status, field, step }: Fact): string {
-  return JSON.stringify([kind, resource, field ?? name, status, step?.position]);
+function keyOfGroup({ kind, resource, status, field, step }: Fact): string {
+  return JSON.stringify([kind, resource, field, status, step?.position]);
 }
 
 function examplesIn(groups: FactGroups): readonly (readonly [key: string, fact: Fact])[] {
@@ -271,7 +288,11 @@ function isFurtherAlong({ fact, usual }: Deviation): boolean {
 }
 
 /** Subtracts `others` from `facts` as multisets: each of the others cancels the first remaining fact with its key. */
-function without(facts: readonly Fact[], others: readonly Fact[], keyOf: (fact: Fact) => string): readonly Fact[] {
+export function without(
+  facts: readonly Fact[],
+  others: readonly Fact[],
+  keyOf: (fact: Fact) => string,
+): readonly Fact[] {
   const left = Map.groupBy(others, keyOf);
   return facts.filter((fact) => left.get(keyOf(fact))?.pop() === undefined);
 }

@@ -3,11 +3,12 @@
 //
 // For an operator that watches its own type and Jobs, a trial starts with two baseline runs. Then it delays the events
 // of each type in turn, with extra runs whenever suspects.ts wants to confirm a deviation. The other kinds of lateness
-// and the additional scenes come last, and skip any type that already has a race.
+// and the additional scenes come last, and skip any type that already has a race, unless the user accepts that race.
+import { factTitle, isAccepted } from "./accepted.ts";
 import { Baseline } from "./baseline.ts";
 import { InconclusiveError, noProofError } from "./inconclusive.ts";
 import { type DelayResult, evaluateDelay } from "./suspects.ts";
-import { LATENESSES, type Lateness } from "../delays.ts";
+import { DEFAULT_LATENESSES, type Lateness } from "../delays.ts";
 import {
   hasResumed,
   isFailedStart,
@@ -30,7 +31,7 @@ import { selectTypes, type TypeSelection } from "./type-selection.ts";
 import { retriedTypesIn } from "./lasting-errors.ts";
 
 /** The choices of the user that decide which runs a trial has. */
-export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario"> &
+export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario" | "accept"> &
   Partial<Pick<TrialSetup, "samples">>;
 
 /** What the runs of one scene show. */
@@ -66,7 +67,7 @@ const STARTS = { first: 2, later: 3 };
 export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAssessment {
   const first = assessBaseline({ name: "samples" }, runs, rules);
   if (needsBaselineRun(first.undelayed)) return { scenes: [first], error: first.error };
-  const triesLate = (rules.latenesses ?? LATENESSES).includes("late");
+  const triesLate = (rules.latenesses ?? DEFAULT_LATENESSES).includes("late");
   const evaluations: DelayResult[] = [];
   for (const type of triesLate ? first.types.changed : [])
     evaluations.push(evaluateAttempt(["late", type], { ...first, evaluations }, runs, rules));
@@ -83,9 +84,9 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
  */
 export function isTooSlowForMore(
   { undelayed }: SceneStatus,
-  { resource, latenesses = LATENESSES }: TrialRules,
+  { resource, latenesses = DEFAULT_LATENESSES }: TrialRules,
 ): boolean {
-  const isNarrowed = resource !== undefined || latenesses.length < LATENESSES.length;
+  const isNarrowed = resource !== undefined || DEFAULT_LATENESSES.some((kind) => !latenesses.includes(kind));
   return !isNarrowed && undelayed.slice(0, 2).some(({ hasWaitedForTimer }) => hasWaitedForTimer);
 }
 
@@ -95,12 +96,12 @@ function withFurtherAttempts(
   runs: readonly RunRecord[],
   rules: TrialRules,
 ): TrialAssessment["scenes"] {
-  const { latenesses = LATENESSES } = rules;
+  const { latenesses = DEFAULT_LATENESSES } = rules;
   const others = latenesses.filter((lateness) => lateness !== "late");
   const [example] = main.undelayed;
   if (!example || others.length === 0 || isTooSlowForMore(main, rules)) return [main];
   const child = chooseChild(example);
-  const racy = new Set(racyTypes(main));
+  const racy = new Set(racyTypes(main, rules));
   const extend = (scene: SceneStatus, kinds: readonly Lateness[]): SceneStatus => {
     // Until a scene has its own baseline, that of the first scene says how many attempts to expect.
     const known = needsBaselineRun(scene.undelayed) ? main : scene;
@@ -118,7 +119,7 @@ function withFurtherAttempts(
       // Once a type has a race, it would show up again in every other attempt for that type.
       if (racy.has(type)) continue;
       const evaluation = evaluateAttempt(attempt, { ...scene, evaluations }, runs, rules);
-      if (evaluation.state === "race") racy.add(type);
+      if (endsSearch(evaluation, rules)) racy.add(type);
       evaluations.push(evaluation);
     }
     return {
@@ -128,25 +129,21 @@ function withFurtherAttempts(
     };
   };
   // A scene that hasn't started yet is only worth playing if one of its types has no race so far.
-  const isNeeded = (scene: SceneStatus, types: readonly string[]): boolean =>
-    scene.undelayed.length > 0 || types.some((type) => !racy.has(type));
+  const isNeeded = (scene: SceneStatus): boolean =>
+    scene.undelayed.length > 0 || main.types.changed.some((type) => !racy.has(type));
 
-  const { changed, unchanged } = main.types;
   const competitions = rules.startScenario ? [] : assessCompetitions(child, runs, rules);
   // The competition scene applies the samples too, so the first scene can leave the other kinds of lateness to it.
   const competes = competitions.some(({ error }) => !error);
   const scenes: [SceneStatus, ...SceneStatus[]] = [extend(main, competes ? [] : others)];
-  const ending = assessBaseline({ name: "ending-pods" }, runs, rules);
-  if (example.hasEndlessTask && isNeeded(ending, [...changed, ...unchanged]))
-    scenes.push(extend(ending, latenesses.slice(0, 1)));
-  for (const scene of competitions) if (isNeeded(scene, changed)) scenes.push(extend(scene, latenesses));
+  for (const scene of competitions) if (isNeeded(scene)) scenes.push(extend(scene, latenesses));
   const raisesGeneration = competitions.length === 1;
   const secondLife = assessBaseline(
     { name: "second-life", ...(raisesGeneration && { raisesGeneration }) },
     runs,
     rules,
   );
-  if (!rules.startScenario && latenesses.includes("late") && isNeeded(secondLife, changed))
+  if (!rules.startScenario && latenesses.includes("late") && isNeeded(secondLife))
     scenes.push(extend(secondLife, ["late"]));
   return scenes;
 }
@@ -185,14 +182,16 @@ function assessCompetitions(
   rules: TrialRules,
 ): readonly SceneStatus[] {
   const raising = assessBaseline({ name: "competition", child, raisesGeneration: true }, runs, rules);
+  const plain = assessBaseline({ name: "competition", child }, runs, rules);
   const stalled = new InconclusiveError(
     "the controller did nothing further, so it may not be able to read the added field",
     "",
     [],
   );
-  const error = raising.error ?? (raising.undelayed.slice(0, 1).some(hasStalled) ? stalled : undefined);
-  if (!error) return [raising];
-  return [{ ...raising, error }, assessBaseline({ name: "competition", child }, runs, rules)];
+  const stalls = ({ undelayed }: SceneStatus): boolean => undelayed.slice(0, 1).some(hasStalled);
+  // A program that never replaces a deleted child also stalls without the field.
+  const error = raising.error ?? (stalls(raising) && !stalls(plain) ? stalled : undefined);
+  return error ? [{ ...raising, error }, plain] : [raising];
 }
 
 function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource, samples }: TrialRules): SceneStatus {
@@ -235,8 +234,16 @@ function evaluateAttempt(
   return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline, scene.evaluations);
 }
 
-function racyTypes({ evaluations }: SceneStatus): readonly string[] {
-  return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
+/** Returns the types with a race that the user hasn't accepted. */
+export function racyTypes({ evaluations }: SceneStatus, rules: TrialRules): readonly string[] {
+  return evaluations.filter((evaluation) => endsSearch(evaluation, rules)).map(({ delay }) => delay.resource);
+}
+
+/** An accepted race doesn't fail the trial, so it must not keep us from finding one that does. */
+function endsSearch(evaluation: DelayResult, { accept = [] }: TrialRules): boolean {
+  if (evaluation.state !== "race") return false;
+  const differences = evaluation.deviations.map(({ fact }) => ({ kind: fact.kind, title: factTitle(fact) }));
+  return !isAccepted(differences, accept);
 }
 
 /** A baseline needs two runs, and a third to break the tie if they disagree. */

@@ -93,7 +93,7 @@ export function evaluateDelay(
 
   const witness = lead.hits.findLast(hasWaitedInFull) ?? lead.hits.at(-1) ?? first;
   const confirmed = deviations.filter(({ isDisputed }) => !isDisputed || isUncertain(lead.deviation, earlier));
-  const shown = deviationsIn(witness).filter((one) => includes(confirmed, one));
+  const shown = baseline.deviationsOf(witness, lead.hits).filter((one) => includes(confirmed, one));
   return { state: "race", delay, deviations: shown, run: witness, shownIn: lead.hits };
 }
 
@@ -107,7 +107,7 @@ function planNextProof(
   deviations: readonly Deviation[],
   runs: readonly RunRecord[],
 ): PlanOfDelay | undefined {
-  // A correct program may miss a short-lived Job or pod, or clean up one that just ended. To rule that out, the
+  // A correct program may miss a short-lived Job, or clean up one that just ended. To rule that out, the
   // repetition keeps them running until the program has caught up.
   const holdsTasks = deviations.every((one) => isState(one) || one.fact.kind === "deleted");
   const repetition: PlanOfDelay = { purpose: "delayed", suspects: deviations.map(({ key }) => key), holdsTasks };
@@ -159,8 +159,12 @@ function lacksStaleWrite(deviations: readonly Deviation[], run: RunRecord, { lat
   return ![...run.writes, ...run.conflicts].some((write) => isStaleWrite(write, run));
 }
 
-/** Returns the keys of the actions, and of the states of one step. */
+/**
+ * Returns the keys with which a control may end a step early: those of the actions, and of that step's states. It must
+ * not end at its first extra create, because a timer would go on to create as many objects as in the delayed runs.
+ */
 function keysAt(position: number, deviations: readonly Deviation[]): readonly string[] {
+  if (deviations.some(({ fact }) => fact.kind === "created")) return [];
   return deviations.filter(({ fact }) => (fact.step?.position ?? position) === position).map(({ key }) => key);
 }
 

@@ -36,19 +36,8 @@ export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
   return [...new Map(unseen.map((event) => [event.version, event])).values()];
 }
 
-/** Returns the events for the written object that reached the program before the write's delayed response did. */
-export function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
-  const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
-  const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
-  return write.deliveredAt > write.respondedAt ? all : [];
-}
-
 function isLate({ arrivedAt, deliveredAt }: RunEvent): boolean {
   return deliveredAt > arrivedAt;
-}
-
-export function lateEventOf(write: RunWrite, run: RunRecord): RunEvent | undefined {
-  return run.events.find((event) => isLate(event) && writeBehind(event, run) === write);
 }
 
 /** Returns the write that caused a watch event, or undefined if the cluster made the change. */

@@ -29,7 +29,7 @@ export interface RunPlan {
   readonly awaited?: readonly (readonly string[])[];
   /** The keys of the deviations that the run tries to repeat. */
   readonly suspects?: readonly string[];
-  /** Whether Jobs and pods end only after the program has caught up. Real ones do not all end within one delay. */
+  /** Whether Jobs and their pods end only after the program has caught up. Real ones do not all end within one delay. */
   readonly holdsTasks?: boolean;
   /** Whether the run gives the program over a minute to correct a suspect state. */
   readonly isPatient?: boolean;
@@ -58,7 +58,7 @@ export interface RunRecord extends RunFacts {
   readonly waitedMs: number;
   /** How the program has continued after the samples. Undefined if the run has not listened. */
   readonly pauses: Pauses | undefined;
-  /** When the program had finished with the samples, before any was copied or deleted. */
+  /** When the program had finished with the samples, before any was deleted. */
   readonly samplesEndedAt: number;
   /** The state of the samples at that time. */
   readonly samples: readonly RecordedSample[];
@@ -66,8 +66,6 @@ export interface RunRecord extends RunFacts {
   readonly namespaceAdvice: string | undefined;
   /** Whether the program's first create came after more than a pause, as on a schedule. */
   readonly hasWaitedForTimer: boolean;
-  /** Whether the run had a pod with `restartPolicy: Never`. It may be a server or a task, so only the scene `ending-pods` ends it. */
-  readonly hasEndlessTask: boolean;
   /** The parts of the scenario that the run could not play. */
   readonly notTried: readonly NotTried[];
   /** Why the run has ended early. */

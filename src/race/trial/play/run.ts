@@ -25,13 +25,7 @@ import { appliedDelayOf, hasTriedToCreate, type RunPlan, type RunRecord, program
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
 import type { RunAccess, StartedProgram, TrialCluster, TrialSetup } from "../setup.ts";
-import {
-  type SimulatedTask,
-  addNamespaceDefaults,
-  mayEnd,
-  simulate,
-  withNamespaceDefaults,
-} from "../simulation/index.ts";
+import { addNamespaceDefaults, simulate, withNamespaceDefaults } from "../simulation/index.ts";
 import { withChangedFields } from "./changed-fields.ts";
 import { namespaceAdvice } from "./sample-namespace.ts";
 
@@ -63,11 +57,8 @@ export interface RunConditions {
   readonly onBreak: (run: RunRecord) => void;
 }
 
-/**
- * With `holdsTasks`, a pod or Job only ends after this share of the quiet time. Pods get the smaller share, so that the
- * program sees them end before their Job does.
- */
-const QUIET_SHARES: Readonly<Record<SimulatedTask, number>> = { pod: 0.35, job: 0.65 };
+/** With `holdsTasks`, a Job only ends after this share of the quiet time, so the step outlasts it. */
+const QUIET_SHARE = 0.65;
 /**
  * How long to wait for the first write, because some programs are slow to get from their first watch to a reconcile.
  */
@@ -124,10 +115,8 @@ class TrialRun implements Disposable {
     const scenarioApi = new Api(recorder.transportFor("scenario"), clock, signal);
     const samples = new Samples(scenarioApi, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
-    const endsPods = plan.scene.name === "ending-pods";
-    const mayEndTask = (task: SimulatedTask): boolean => !plan.holdsTasks || pace.isQuietForShare(QUIET_SHARES[task]);
-    if (!isShared)
-      simulate(api, mirror, { endsPods, mayEndTask, managedTypes: conditions.managedTypes, clock, signal });
+    const mayEndJob = (): boolean => !plan.holdsTasks || pace.isQuietForShare(QUIET_SHARE);
+    if (!isShared) simulate(api, mirror, { mayEndJob, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
     this.#plan = plan;
     this.#conditions = conditions;
@@ -198,7 +187,6 @@ class TrialRun implements Disposable {
       pauses: this.#pauses,
       namespaceAdvice: this.#namespaceAdvice,
       hasWaitedForTimer: this.#hasWaitedForTimer,
-      hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.entries.values()].some(mayEnd),
       notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
       problem,
       log,

@@ -1,4 +1,4 @@
-// Applies the user's manifests during one run, and copies, touches and deletes their objects.
+// Applies the user's manifests during one run, and touches and deletes their objects.
 //
 // Suppose that one file creates a Database, and a later file has the same object with more replicas. We remember the
 // first draft, so that the second becomes a merge patch, as with `kubectl apply`. If a sample matches a built-in object
@@ -39,12 +39,8 @@ export const GENERATION_FIELD = "stalewatchTouch";
 
 /** The fields that the trial changes to trigger a reconcile. */
 export const TOUCH_FIELDS: readonly string[] = [`metadata.annotations.${TOUCH_ANNOTATION}`, GENERATION_FIELD];
-/**
- * Fields with such names refer to something that exists independently of the sample, so a copy must keep their values.
- */
-const FOREIGN_FIELD = /(?:image|namespace|serviceAccount|class)(?:name)?$/i;
 
-/** Applies, copies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
+/** Applies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
 export class Samples {
   readonly #api: Api;
   readonly #cluster: TrialCluster;
@@ -102,40 +98,20 @@ export class Samples {
     return GENERATION_FIELD in body;
   }
 
-  /** Creates a copy with the suffix appended to its name, and to any value that repeats that name. */
-  async copy({ type, draft }: AppliedObject, suffix: string): Promise<AppliedObject | { readonly refusal: string }> {
-    const metadata = fieldsAt(draft, "metadata");
-    const { name } = metadata as { name?: string };
-    const plain = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
-    // If another sample has the same name, the content more likely refers to that one.
-    const namesakes = this.applied.filter((other) => fieldsAt(other.draft, "metadata")["name"] === name);
-    const renamed = name && namesakes.length === 1 ? withValueReplaced(plain, name, `${name}${suffix}`) : plain;
-    const copy = await this.#create(type, renamed);
-    // The name may also happen to be an enum value, so if the renamed copy is rejected, try again with the original
-    // values.
-    return "refusal" in copy && JSON.stringify(renamed) !== JSON.stringify(plain)
-      ? await this.#create(type, plain)
-      : copy;
-  }
-
   /** Recreates a removed object as it was last applied. Returns the reason if that fails. */
-  async createAgain({ type, draft }: AppliedObject): Promise<string | undefined> {
-    const again = await this.#create(type, draft);
-    if ("refusal" in again) return `it was rejected: ${again.refusal}`;
+  async createAgain({ type, draft }: AppliedObject): Promise<AppliedObject | string> {
+    const { namespace } = fieldsAt(draft, "metadata") as { namespace?: string };
+    const reply = await this.#api.send("POST", pathOf(type, namespace), draft);
+    if (!isObject(reply.body)) return `it was rejected: ${statusMessage(reply)}`;
+    const again = appliedOf(type, draft, reply.body);
     for (const [key, applied] of this.#applied) if (applied.draft === draft) this.#applied.set(key, again);
-    return undefined;
+    return again;
   }
 
   /** Deletes an object. Returns the message of a webhook or a policy that has rejected that, if one has. */
   async delete({ path }: Deletable): Promise<string | undefined> {
     const body = await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404, ...REFUSALS);
     return REFUSALS.some((status) => status === body["code"]) ? String(body["message"]) : undefined;
-  }
-
-  async #create(type: ApiResource, draft: Json): Promise<AppliedObject | { readonly refusal: string }> {
-    const { namespace } = fieldsAt(draft, "metadata") as { namespace?: string };
-    const reply = await this.#api.send("POST", pathOf(type, namespace), draft);
-    return isObject(reply.body) ? appliedOf(type, draft, reply.body) : { refusal: statusMessage(reply) };
   }
 
   async #applyObject(object: Json, file: string): Promise<void> {
@@ -208,20 +184,6 @@ function isSame(installed: Json, draft: Json): boolean {
 
 function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): AppliedObject {
   return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
-}
-
-/**
- * Replaces every value that equals `old`. A sample often repeats its own name, in a selector or as a child's name, and
- * a copy that kept it would fight with the original.
- */
-function withValueReplaced(record: Json, old: string, value: string): Json {
-  const replaceIn = (item: unknown): unknown => {
-    if (Array.isArray(item)) return item.map(replaceIn);
-    if (hasFields(item)) return withValueReplaced(item, old, value);
-    return item === old ? value : item;
-  };
-  const entries = Object.entries(record).map(([key, item]) => [key, FOREIGN_FIELD.test(key) ? item : replaceIn(item)]);
-  return Object.fromEntries(entries) as Json;
 }
 
 /** Returns the merge patch from `before` to `after`. It also removes the fields that only `before` has, as `kubectl apply` does. */

@@ -8,7 +8,7 @@
 // Each run has its own Scenario. Its write listeners are never removed, so each one checks whether it still applies.
 import { compareText, pause, sleep } from "../../../library/base/index.ts";
 import type { NotTried } from "../result.ts";
-import { BRIEF_SUFFIX, COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
+import type { ShortLife } from "./facts/facts.ts";
 import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";
 import type { MirrorEntry, Mirror } from "../cluster/mirror.ts";
 import type { RunPacer } from "./pace.ts";
@@ -52,7 +52,7 @@ const MAX_TOUCHES = 5;
 const SUCCESSOR_MS = 1_000;
 
 export class Scenario {
-  readonly shortLives: ShortLivedCopy[] = [];
+  readonly shortLives: ShortLife[] = [];
   readonly notTried: NotTried[] = [];
   readonly #parts: RunParts;
   #finishedSteps = 0;
@@ -79,15 +79,12 @@ export class Scenario {
       await this.#step(sample.name, () => this.#apply(sample), isLast);
       this.#mayRaiseGeneration = false;
     }
-    if (scene.name === "competition") {
-      await this.#step("the deletion of a child and its replacement", () => this.#deleteChild());
-      return await this.#step("two copies", () => this.#addCopies());
-    }
+    if (scene.name === "competition")
+      return await this.#step("the deletion of a child and its replacement", () => this.#deleteChild());
     if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
-    else if (scene.name !== "second-life") await this.#deleteCopiesEarly();
     const deleted = samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
     if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
-    if (scene.name === "second-life") await this.#step("the recreation of the samples", () => this.#createAgain());
+    if (scene.name === "second-life") await this.#step("the recreation of the samples", () => this.#createAllAgain());
   }
 
   /** Refills the budget of touches, at the start of each step and whenever the program pauses. */
@@ -116,23 +113,32 @@ export class Scenario {
   /**
    * Recreates all deleted samples at once. By now, even a program that starts its caches lazily has them all running.
    */
-  async #createAgain(): Promise<void> {
+  async #createAllAgain(): Promise<void> {
+    for (const applied of this.#parts.samples.applied.filter(({ type }) => type.kind !== "Namespace"))
+      await this.#createAgain(applied, `creating a ${applied.type.kind} again`);
+  }
+
+  /** Returns undefined if the sample can't be recreated, and notes that the `purpose` was not tried. */
+  async #createAgain(applied: AppliedObject, purpose: string): Promise<AppliedObject | undefined> {
     const { samples, mirror } = this.#parts;
-    for (const applied of samples.applied.filter(({ type }) => type.kind !== "Namespace")) {
-      const isRemoved = mirror.entries.get(applied.uid)?.removedAt !== undefined;
-      const problem = isRemoved ? await samples.createAgain(applied) : "it was not removed";
-      if (problem !== undefined) this.notTried.push({ what: `creating a ${applied.type.kind} again`, reason: problem });
-    }
+    const isRemoved = mirror.entries.get(applied.uid)?.removedAt !== undefined;
+    const again = isRemoved ? await samples.createAgain(applied) : "it was not removed";
+    if (typeof again !== "string") return again;
+    this.notTried.push({ what: purpose, reason: again });
+    return undefined;
   }
 
   /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
   async #delete(objects: readonly AppliedObject[]): Promise<void> {
-    const { samples, pace } = this.#parts;
+    const { setup, scene, samples, pace } = this.#parts;
     const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
+    const oneOfEachKind = [...new Map(guarded.map((applied) => [applied.type.kind, applied])).values()];
+    const shortLived = scene.name === "samples" && !setup.startScenario ? oneOfEachKind : [];
     const refused: AppliedObject[] = [];
     for (const applied of new Set([...guarded, ...objects])) {
       if (await samples.delete(applied)) refused.push(applied);
       if (guarded.includes(applied)) await pace.settle();
+      if (shortLived.includes(applied)) await this.#playShortLife(applied);
     }
     // A webhook may protect an object for as long as another one uses it.
     for (const applied of refused) {
@@ -154,7 +160,7 @@ export class Scenario {
   async #runScript(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
     const { recorder, namespace, pace } = this.#parts;
     this.notTried.push({
-      what: "updating the samples while events are delayed, and deleting a copy early",
+      what: "updating the samples while events are delayed, and deleting one early",
       reason: "--scenario replaces both steps, so also run a trial without it",
     });
     await using script = await start({ transport: recorder.transportFor("scenario"), namespace });
@@ -163,31 +169,29 @@ export class Scenario {
   }
 
   /**
-   * Copies one sample of each kind that has a finalizer, and deletes the copy as soon as its first child is created. A
+   * Recreates a deleted sample that had a finalizer, and deletes it again as soon as its first child is created. A
    * program whose cache lacks that child may remove the finalizer too early.
    */
-  async #deleteCopiesEarly(): Promise<void> {
-    const { recorder, samples, pace } = this.#parts;
-    const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
-    for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
-      const from = recorder.writes.length;
-      const copying = this.#copy(
-        original as AppliedObject,
-        BRIEF_SUFFIX,
-        `deleting a ${kind} while its children are being created`,
-      );
-      let deletion: Promise<void> | undefined;
-      const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
-      recorder.onWrite(({ actor, verb }: RunWrite) =>
-        actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
-      );
-      const copy = await copying;
-      // A copy may fight with its original over an object that both name, for as long as it exists.
+  async #playShortLife(applied: AppliedObject): Promise<void> {
+    const { recorder, pace } = this.#parts;
+    const from = recorder.writes.length;
+    // A touch would only add duplicates, which the earlier steps have already looked for.
+    this.#touchesLeft = 0;
+    const creating = this.#createAgain(applied, `deleting a ${applied.type.kind} while its children are being created`);
+    let deletion: Promise<void> | undefined;
+    const remove = (): Promise<void> => (deletion ??= creating.then((again) => again && this.#deleteOrNote(again)));
+    recorder.onWrite(({ actor, verb }: RunWrite) => {
+      if (actor === "program" && verb === "created" && !deletion)
+        this.#inBackground(async () => (await this.#awaitHealthyCache()) && remove());
+    });
+    const again = await creating;
+    if (again) {
       await pace.awaitQuiet();
       await remove();
       await pace.settle();
-      this.shortLives.push({ owner: copy?.uid ?? "", from, to: recorder.writes.length });
+      this.shortLives.push({ owner: again.uid, from, to: recorder.writes.length });
     }
+    this.renewTouches();
   }
 
   /**
@@ -218,29 +222,6 @@ export class Scenario {
       this.#inBackground(async () => (await pause(setup.clock, afterMs, setup.signal)) && remove(write.name));
     });
     await remove(child.object.metadata.name);
-  }
-
-  /**
-   * Creates two copies of one sample of each custom kind, in quick succession. With a stale cache, the program may give
-   * the second copy something that the first has already taken.
-   */
-  async #addCopies(): Promise<void> {
-    const kinds = Map.groupBy(this.#parts.samples.custom, ({ type }) => type.kind);
-    if (kinds.size === 0)
-      this.notTried.push({ what: "competing copies", reason: "none of the samples is a custom resource" });
-    for (const suffix of COPY_SUFFIXES) {
-      for (const [kind, [original]] of kinds)
-        await this.#copy(original as AppliedObject, suffix, `several ${kind} objects`);
-      await this.#awaitHealthyCache();
-    }
-  }
-
-  /** Returns undefined if the API server refuses the copy, and notes that the `purpose` was not tried. */
-  async #copy(original: AppliedObject, suffix: string, purpose: string): Promise<AppliedObject | undefined> {
-    const copy = await this.#parts.samples.copy(original, suffix);
-    if (!("refusal" in copy)) return copy;
-    this.notTried.push({ what: purpose, reason: `the API server rejected a copy of the sample: ${copy.refusal}` });
-    return undefined;
   }
 
   /** Schedules a touch, unless one is already due or the budget is spent. Runs without a delay get the same touches. */

@@ -9,13 +9,14 @@ import {
   type SceneStatus,
   isTooSlowForMore,
   needsBaselineRun,
+  racyTypes,
   type TrialAssessment,
   type TrialRules,
 } from "../judge/next-run.ts";
 import { typeAndField, valuesKey } from "../judge/baseline.ts";
-import { factTitle } from "./differences.ts";
+import { factTitle } from "../judge/accepted.ts";
 import { RESUMING_MS } from "../play/limits.ts";
-import { LATENESSES } from "../delays.ts";
+import { DEFAULT_LATENESSES } from "../delays.ts";
 import type { RunWrite } from "../play/recorder.ts";
 import type { FailedRequest } from "../play/refusals.ts";
 import { type RunRecord, programWrites } from "../play/run-record.ts";
@@ -57,11 +58,13 @@ export function listNotTried(
   stop: unknown,
 ): readonly NotTried[] {
   const [main] = scenes;
-  const { latenesses = LATENESSES } = rules;
+  const { latenesses = DEFAULT_LATENESSES } = rules;
   const played = scenes.filter((scene) => scene === main || !scene.error);
   const randomFields = new Set(played.flatMap(({ baseline }) => [...baseline.randomFields]));
-  const racy = latenesses.some((lateness) => lateness !== "late") ? races.map((race) => race.delayed) : [];
-  const unchosen = LATENESSES.filter((lateness) => !latenesses.includes(lateness));
+  const racy = latenesses.some((lateness) => lateness !== "late")
+    ? scenes.flatMap((scene) => racyTypes(scene, rules))
+    : [];
+  const unchosen = DEFAULT_LATENESSES.filter((lateness) => !latenesses.includes(lateness));
   const unchanged = main.types.unchanged.filter((type) => !delayed.includes(type));
   const all = [
     ...scenes.flatMap((scene) => attemptsNotTried(scene, scene === main, stop)),

@@ -1,5 +1,6 @@
 // Describes in one sentence how a delayed run differs from the runs without a delay, such as "created pods/a-*: 2
 // instead of 1". The sentence may quote a field's value, so it leaves out any that could be a credential.
+import { factTitle } from "../judge/accepted.ts";
 import type { Deviation } from "../judge/baseline.ts";
 import { DUPLICATE_QUOTE, type Fact } from "../play/facts/facts.ts";
 import { namesCredential } from "../play/facts/field-names.ts";
@@ -42,12 +43,6 @@ export function differenceOf(deviation: Deviation): RaceDifference {
   const description = DESCRIPTIONS[kind]({ ...deviation, expected, actual }, `${resource}/${name}`);
   const message = step ? `after ${step.name}, ${description}` : description;
   return { kind, title: factTitle(fact), message, resource, name, expected, actual };
-}
-
-/** Returns the title by which a user can accept a difference, such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
-export function factTitle({ kind, resource, name, status, field }: Fact): string {
-  const subject = field === undefined ? resource && `${resource}/${name}` : resource;
-  return [kind === "remains" ? "remaining" : kind, status, field, subject].filter(Boolean).join(" ");
 }
 
 function countText({ actual, expected, reported }: Deviation): string {

@@ -3,7 +3,7 @@
 // One race often causes several. If a delay makes the controller create a second pod and also changes a counter in the
 // status, the duplicate pod is the one to report.
 import type { Deviation } from "../judge/baseline.ts";
-import { BRIEF_SUFFIX, type Fact } from "../play/facts/facts.ts";
+import type { Fact } from "../play/facts/facts.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import type { FactKind } from "../result.ts";
 import { differenceOf } from "./differences.ts";
@@ -35,8 +35,7 @@ export function byHarm(deviations: readonly Deviation[], run: RunRecord): readon
 /** Describes a deviation. For a status, adds what the object reports instead, and its message. */
 export function describeHarm(deviation: Deviation, run: RunRecord): string {
   const { message } = differenceOf(deviation);
-  if (deviation.fact.kind === "owner-first" && deviation.fact.write?.name.endsWith(BRIEF_SUFFIX))
-    return `${message}. The owner is a copy of the sample, which the trial deleted just after its first child`;
+  if (deviation.fact.isShortLived) return `${message}. The trial deleted the owner just after it got its first child`;
   const state = deviation.fact.kind === "status" ? subjectOf(deviation, run)?.state : undefined;
   if (!state) return message;
   const instead = state.status.length > 0 ? `, and has ${state.status.join(", ")}` : ", and has no phase or condition";
@@ -45,7 +44,7 @@ export function describeHarm(deviation: Deviation, run: RunRecord): string {
 }
 
 /** Returns the fact that represents the object with a deviating state in the `run`, if it exists there. */
-export function subjectOf(deviation: Deviation, run: RunRecord): Fact | undefined {
+function subjectOf(deviation: Deviation, run: RunRecord): Fact | undefined {
   const { resource, name, step, status, write } = deviation.fact;
   const objects = run.facts.filter(
     (fact) => fact.kind === "remains" && fact.resource === resource && fact.step?.position === step?.position,

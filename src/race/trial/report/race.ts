@@ -38,7 +38,7 @@ export function describeRace(
   };
 }
 
-/** Describes a delay in a scene, such as `pods delayed by 1s, with pods that end`. */
+/** Describes a delay in a scene, such as `pods delayed by 1s, with a deleted child`. */
 export function describeAttempt(delay: AppliedDelay | undefined, scene: SceneName): string {
   const title = SCENE_TITLES[scene];
   return `${delay ? describeDelay(delay) : "without a delay"}${title && `, with ${title}`}`;

@@ -1,4 +1,5 @@
 import type { RaceResult, SceneName } from "../result.ts";
+import { titlesToAccept } from "../judge/accepted.ts";
 import { firstBaselineRuns, assess, type TrialRules } from "../judge/next-run.ts";
 import { countExercised, endlessTimerIn, listNotTried, unstableTitles } from "./coverage.ts";
 import type { DelayResult } from "../judge/suspects.ts";
@@ -28,7 +29,7 @@ export function trialResult(runs: readonly RunRecord[], rules: ResultRules, fail
 export function resultSoFar(runs: readonly RunRecord[], rules: ResultRules, stop: unknown): RaceResult {
   const { scenes } = assess(runs, rules);
   const [main] = scenes;
-  const races = scenes.flatMap(({ evaluations, undelayed, baseline }) =>
+  const all = scenes.flatMap(({ evaluations, undelayed, baseline }) =>
     evaluations
       .filter((evaluation) => evaluation.state === "race")
       .map((race) => {
@@ -36,6 +37,9 @@ export function resultSoFar(runs: readonly RunRecord[], rules: ResultRules, stop
         return describeRace(race, usual, rules.goLibrary);
       }),
   );
+  // An accepted race can show up again in each further attempt.
+  const same = Map.groupBy(all, (race) => JSON.stringify([race.delayed, titlesToAccept(race.differences)]));
+  const races = [...same.values()].flatMap((found) => found.slice(0, 1));
   const tried = scenes.flatMap(({ scene, evaluations }) =>
     evaluations.filter(({ state }) => state !== "open").map(({ delay }) => ({ delay, scene: scene.name })),
   );

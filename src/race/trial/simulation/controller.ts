@@ -7,16 +7,13 @@ import { type ApiType, pathOf } from "../cluster/paths.ts";
 /** How long a controller takes to react. */
 export const START_MS = 200;
 /**
- * How long a simulated Job or pod runs. It must be shorter than the quiet time, or a step would end before it finishes.
+ * How long a simulated Job runs. It must be shorter than the quiet time, or a step would end before it finishes.
  */
 export const TASK_MS = 1_000;
 
-export type SimulatedTask = "pod" | "job";
-
 export interface SimulatorOptions {
-  readonly endsPods: boolean;
-  /** While it returns false, a Job or a pod that is due to end keeps running. */
-  readonly mayEndTask?: (task: SimulatedTask) => boolean;
+  /** While it returns false, a Job that is due to end keeps running. */
+  readonly mayEndJob?: () => boolean;
   /**
    * The types that the program controls itself. All runs share one set, because a delayed program would reveal that too
    * late.
@@ -57,8 +54,8 @@ export class SimulatedCluster {
     return pause(this.options.clock, ms, this.options.signal);
   }
 
-  mayEndTask(task: SimulatedTask): boolean {
-    return this.options.mayEndTask?.(task) ?? true;
+  mayEndJob(): boolean {
+    return this.options.mayEndJob?.() ?? true;
   }
 
   /** Does the work in the background. Its error ends the run. */

@@ -58,7 +58,7 @@ async function runJob(simulation: SimulatedCluster, job: MirrorEntry): Promise<v
     const tickAt = clock.monotonic();
     const { object } = job;
     // Allow half a tick, so that a timer that fires slightly early doesn't cost a whole one.
-    const isDue = tickAt > dueAt - START_MS / 2 && !isStopped(object) && simulation.mayEndTask("job");
+    const isDue = tickAt > dueAt - START_MS / 2 && !isStopped(object) && simulation.mayEndJob();
     await (managedTypes.has(JOBS) ? pods.keep(0) : advancePods(pods, object, isDue));
     if (job.endedAt !== undefined) break;
     const isHeld = isStopped(object) || pods.areAllGated();

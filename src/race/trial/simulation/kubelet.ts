@@ -1,8 +1,8 @@
 // Simulates the scheduler and the kubelet of the cluster's only node. No container ever runs.
 //
 // When the program creates a pod, we pause briefly, bind it to the node, and mark it Running and Ready. It then stays
-// that way, unless it has `restartPolicy: Never` and the scene ends such pods. Scheduling gates and readiness gates
-// hold a pod back, as they would in a real cluster.
+// that way, unless it belongs to a Job. Scheduling gates and readiness gates hold a pod back, as they would in a real
+// cluster.
 import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
@@ -15,7 +15,6 @@ import {
   pathTo,
   type SimulatedCluster,
   START_MS,
-  TASK_MS,
   withOtherConditions,
 } from "./controller.ts";
 import { COMPLETION, digestOf, isPodOfJob, PODS } from "./pods.ts";
@@ -35,13 +34,9 @@ const NODE = {
 export function kubelet(simulation: SimulatedCluster): SimulatedController {
   const run = async (entry: MirrorEntry): Promise<void> => {
     const { generation } = entry.object.metadata;
-    const isDue = (): boolean => entry.endedAt === undefined && entry.object.metadata.generation === generation;
-    if (!(await simulation.pause(START_MS)) || !isDue()) return;
-    await startPod(simulation, entry.object);
-    if (!simulation.options.endsPods || !mayEnd(entry)) return;
-    let isRunning = await simulation.pause(TASK_MS);
-    while (isRunning && !simulation.mayEndTask("pod")) isRunning = await simulation.pause(START_MS);
-    if (isRunning && isDue()) await endPod(simulation, entry.object);
+    if (!(await simulation.pause(START_MS))) return;
+    if (entry.endedAt === undefined && entry.object.metadata.generation === generation)
+      await startPod(simulation, entry.object);
   };
   return (entry) => {
     if (typeName(entry.type) !== "pods" || entry.endedAt !== undefined) return;
@@ -54,14 +49,6 @@ export function kubelet(simulation: SimulatedCluster): SimulatedController {
         writeCondition(simulation, pod, readiness(pod, simulation.now())),
       );
   };
-}
-
-/**
- * Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with
- * `endsPods`.
- */
-export function mayEnd({ type, object }: MirrorEntry): boolean {
-  return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never" && !isPodOfJob(object);
 }
 
 export function isGated(pod: WholeObject): boolean {

@@ -15,7 +15,7 @@ const PRIORITY_CLASSES = "priorityclasses.scheduling.k8s.io";
 
 const RACES = {
   duplicate: { delayed: JOBS, difference: /^created jobs.batch\/a-.*\*: \d+ instead of 1$/ },
-  finalizer: { delayed: JOBS, difference: /^let tasks.example.com\/a-brief go while one of its children/ },
+  finalizer: { delayed: JOBS, difference: /^let tasks.example.com\/a go while one of its children/ },
   twice: { delayed: TASKS, difference: /^created jobs.batch\/a: \d+ instead of 1$/ },
 };
 

@@ -55,8 +55,7 @@ describe("the attempts", () => {
 
 it.each([
   [["scenario deleted pods/a"], true],
-  [["program created pods/a", "scenario created tasks/a-copy1"], true],
-  [["scenario deleted pods/a", "program created pods/a", "scenario created tasks/a-copy1"], false],
+  [["scenario deleted pods/a", "program created pods/a"], false],
   [["scenario created tasks/a"], false],
   [["program deleted pods/a", "scenario deleted pods/b"], true],
 ])("after %j, a run has stalled: %s", (texts, expected) => {

@@ -87,11 +87,26 @@ const namesIn = (baseline, facts) =>
   baseline.deviationsOf(record({ facts })).map(({ fact, expected }) => [fact.name, expected]);
 
 describe("names", () => {
-  it("are counted together unless the first two runs both have them", () => {
+  it("do not make a deviation if the type has its usual count", () => {
+    expect(namesIn(baselineOf(pods("a", "b"), pods("a", "b")), pods("a", "a"))).toEqual([]);
+    expect(
+      compare([REMAINS, state("status")], [state("remains", { name: "b" }), state("status", { name: "b" })]),
+    ).toEqual([]);
+  });
+
+  it("describe a surplus, one by one, if two runs have them", () => {
     const baseline = baselineOf(pods("a", "x"), pods("a", "y"));
-    expect(namesIn(baseline, pods("a", "z"))).toEqual([]);
-    expect(namesIn(baseline, pods("a", "x", "y"))).toEqual([["*", 1]]);
-    expect(namesIn(baseline, pods("a", "a", "x"))).toEqual([["a", 1]]);
+    expect(namesIn(baseline, pods("a", "x", "y"))).toEqual([["*", 2]]);
+    expect(namesIn(baseline, pods("a", "a", "x"))).toEqual([["a", 2]]);
+    expect(namesIn(baseline, pods("a", "a", "x", "y")).flat()).toEqual(["a", 2, "*", 2]);
+  });
+
+  it.each([
+    ["b", "b"],
+    ["c", "*"],
+  ])("of an extra object b, which a repetition calls %s, are %s", (other, name) => {
+    const runs = ["b", other].map((extra) => record({ facts: pods("a", extra) }));
+    expect(baselineOf([POD], [POD]).deviationsOf(runs[0], runs)).toMatchObject([{ fact: { name } }]);
   });
 
   it("are not given to a fact about the whole program", () => {
@@ -149,7 +164,6 @@ describe("the report of objects without a stable name", () => {
       pods("a-1", "a-2", "a-3"),
       "3 instead of 1 (extra: a-2, a-3)",
     ],
-    ["counts only those if one replaces another", [ONE, ONE], pods("a-2"), "1 instead of 0 (extra: a-2)"],
     ["names none if each run has other names", [pods("w"), pods("x")], pods("y", "z"), "2 instead of 1"],
   ])("%s", (_, runs, facts, text) => {
     expect(messagesOf(runs, facts)).toEqual([`created pods/*: ${text}`]);
@@ -177,7 +191,7 @@ describe("a child that outlives its owner", () => {
     ["is one if only those with an owner reference do so", [LEFT, LEFT], [JOURNAL, BURNER], ["burner"]],
     ["is one if it does so only for another kind", times(2, [went("a", [JOURNAL], "teams")]), [JOURNAL], ["journal"]],
   ])("%s", (_, runs, children, names) => {
-    const deviations = baselineOf(...runs).deviationsOf(record({ facts: [went("a-brief", children)] }));
+    const deviations = baselineOf(...runs).deviationsOf(record({ facts: [went("b", children)] }));
     expect(deviations.flatMap(({ fact }) => fact.children.map(({ name }) => name))).toEqual(names);
   });
 
@@ -264,6 +278,22 @@ describe("the contents of objects", () => {
   it.each([
     ["are left out if an object of the type is extra", [REMAINS, REMAINS, LABEL], ["remains"]],
     ["are left out if one is missing", [LABEL], ["remains"]],
+    [
+      "are left out if one took another's place",
+      [
+        { ...REMAINS, name: "b" },
+        { ...LABEL, resource: "x" },
+      ],
+      [],
+    ],
+    [
+      "count in a later step after that",
+      [
+        { ...REMAINS, name: "b" },
+        { ...LABEL, step: LATER_STEP },
+      ],
+      ["key"],
+    ],
     ["count if the objects are the same", [REMAINS, LABEL], ["key"]],
     ["count if another type has an extra object", [REMAINS, LABEL, { ...REMAINS, resource: "x" }], ["key", "remains"]],
     ["count if another step has one", [REMAINS, LABEL, { ...REMAINS, step: LATER_STEP }], ["key", "remains"]],

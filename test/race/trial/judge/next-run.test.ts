@@ -41,24 +41,21 @@ const notTriedIn = ({ notTried }) => notTried.map(({ what, reason }) => `${what}
 const LIFE = "an early update and recreated samples";
 const SHORT = "skipped to keep the trial short; use --resource TYPE to try it";
 const FIRST = ["samples baseline", "samples late pods"];
-const OTHERS = ["samples together pods", "samples answers pods"];
+const OTHERS = ["samples answers pods"];
 const LAST = ["second-life baseline", "second-life late pods"];
-const scene = (name) => [`${name} baseline`, `${name} late pods`, `${name} together pods`, `${name} answers pods`];
+const scene = (name) => [`${name} baseline`, `${name} late pods`, `${name} answers pods`];
 
 describe("the runs of a trial", () => {
   const TIMER = { hasWaitedForTimer: true };
-  const TASK = { hasEndlessTask: true };
-  const ENDING = ["ending-pods baseline", "ending-pods late pods"];
 
   it.each([
     ["have the other kinds of lateness in the competition", {}, {}, [...FIRST, ...scene("raising"), ...LAST]],
     ["have them in the samples if a script replaces it", SCRIPTED, {}, [...FIRST, ...OTHERS]],
-    ["have no further scene with late events alone", LATE, TASK, FIRST],
-    ["let a pod end that may be a task", {}, TASK, [...FIRST, ...ENDING, ...scene("raising"), ...LAST]],
-    ["have no late events unless chosen", { ...SCRIPTED, latenesses: ["answers"] }, {}, [FIRST[0], OTHERS[1]]],
+    ["have no further scene with late events alone", LATE, {}, FIRST],
+    ["have no late events unless chosen", { ...SCRIPTED, latenesses: ["answers"] }, {}, [FIRST[0], ...OTHERS]],
     ["have nothing further if they wait for a timer", {}, TIMER, FIRST],
     ["have it all the same for one type", { resource: "pods" }, TIMER, [...FIRST, ...scene("raising"), ...LAST]],
-    ["have it for fewer kinds", { ...SCRIPTED, latenesses: ["late", "answers"] }, TIMER, [...FIRST, OTHERS[1]]],
+    ["have it for fewer kinds", { ...SCRIPTED, latenesses: ["answers"] }, TIMER, [FIRST[0], ...OTHERS]],
   ])("%s", (_, rules, each, order) => {
     expect(play(rules, each).order).toEqual(order);
   });
@@ -82,13 +79,13 @@ describe("the runs of a trial", () => {
     const { runs } = play();
     const attemptsAfter = (count) =>
       assess(runs.slice(0, count), { delayMs: 1_000 }).scenes.map(({ evaluations }) => evaluations.length);
-    expect([1, 4, 5].map(attemptsAfter)).toEqual([[0], [1, 0, 0], [1, 3, 0]]);
+    expect([1, 4, 5].map(attemptsAfter)).toEqual([[0], [1, 0, 0], [1, 2, 0]]);
   });
 
   it("are estimated once the first baseline is complete", () => {
     const { runs } = play();
     const left = runs.map((_, count) => runsLeft(assess(runs.slice(0, count), { delayMs: 1_000 })));
-    expect(left).toEqual([0, 0, 9, 8, 7, 6, 5, 4, 3, 2, 1]);
+    expect(left).toEqual([0, 0, 8, 7, 6, 5, 4, 3, 2, 1]);
   });
 
   it.each([
@@ -106,10 +103,9 @@ describe("the runs of a trial", () => {
 
   it("do not change their order for what only a control writes", () => {
     const special = { "samples late pods": DUPLICATE, "samples control": { writes: [write("changed", "tasks")] } };
-    expect(play(SCRIPTED, BOTH_TYPES, special).order.slice(3)).toEqual([
-      "samples late tasks",
-      "samples together tasks",
-    ]);
+    expect(
+      play({ ...SCRIPTED, latenesses: ["late", "together", "answers"] }, BOTH_TYPES, special).order.slice(3),
+    ).toEqual(["samples late tasks", "samples together tasks"]);
   });
 
   it("end after a third baseline if these agree on nothing", () => {
@@ -125,13 +121,27 @@ describe("the runs of a trial", () => {
   });
 
   it("have no further scene if each type has a race", () => {
-    expect(play({}, TASK, { "samples late pods": DUPLICATE }).order).toEqual([...FIRST, "samples control"]);
+    expect(play({}, {}, { "samples late pods": DUPLICATE }).order).toEqual([...FIRST, "samples control"]);
   });
 
-  it("let pods end for a type that had no event before", () => {
-    const watched = new Map([...watching("pods"), ["tasks", false]]);
-    const { order } = play({}, { ...TASK, watched }, { "samples late pods": DUPLICATE });
-    expect(order).toEqual([...FIRST, "samples control", "ending-pods baseline"]);
+  describe("after an accepted race", () => {
+    const ACCEPT = { accept: ["created pods/a"] };
+    const WORSE = { facts: [POD, POD, created("pods", "b")] };
+
+    it.each(["samples late pods", "raising late pods"])("in %s go on, and report it once", (label) => {
+      const { order, result } = play(ACCEPT, {}, { [label]: DUPLICATE, "second-life late pods": DUPLICATE });
+      expect(order.filter((one) => !one.endsWith("control"))).toEqual([...FIRST, ...scene("raising"), ...LAST]);
+      expect([result().races.length, result().notTried]).toEqual([1, []]);
+    });
+
+    it("find another race on the same type, and end there", () => {
+      const { order, result } = play(ACCEPT, {}, { "samples late pods": DUPLICATE, "raising late pods": WORSE });
+      expect(order.at(-1)).toBe("raising control");
+      expect(result().races.map(({ differences }) => differences.map(({ title }) => title))).toEqual([
+        ["created pods/a"],
+        ["created pods/a", "created pods/b"],
+      ]);
+    });
   });
 
   it("skip the further runs of a type with a race, and of no other", () => {
@@ -141,7 +151,6 @@ describe("the runs of a trial", () => {
       "raising late pods",
       "raising control",
       "raising late tasks",
-      "raising together tasks",
       "second-life baseline",
     ]);
     expect(result().races).toMatchObject([{ delayed: "pods", scenario: "competition" }]);
@@ -152,11 +161,11 @@ describe("the runs of a trial", () => {
   });
 
   it("have six attempts in a further scene, and name the types that remain", () => {
-    const { result } = play({}, { watched: watching("pods", "x", "y") });
+    const { result } = play({}, { watched: watching("pods", "u", "v", "w", "x", "y") });
     expect(result().alsoTried.filter((text) => text.endsWith("deleted child"))).toHaveLength(6);
     expect(notTriedIn(result())).toEqual([
-      `copies and a deleted child, while delaying y: ${SHORT}`,
-      `${LIFE}, while delaying x, y: ${SHORT}`,
+      `a deleted child, while delaying y: ${SHORT}`,
+      `${LIFE}, while delaying u, v, w, x, y: ${SHORT}`,
     ]);
   });
 });
@@ -174,6 +183,18 @@ describe("a further scene that fails", () => {
     expect(notTriedIn(result())).toEqual([`incrementing the generation: ${reason}`]);
   });
 
+  it("is not one that also stalls without the added field", () => {
+    const { order, result } = play({}, {}, { "raising baseline": STALLED, "competition baseline": STALLED });
+    expect(order).toEqual([
+      ...FIRST,
+      "raising baseline",
+      "competition baseline",
+      ...scene("raising").slice(1),
+      ...LAST,
+    ]);
+    expect(result().notTried).toEqual([]);
+  });
+
   it("is not one that stalls only in its second run", () => {
     expect(play({}, {}, { "raising baseline": [{}, STALLED] }).order).toEqual([...FIRST, ...scene("raising"), ...LAST]);
   });
@@ -182,17 +203,14 @@ describe("a further scene that fails", () => {
     const own = { notTried: [{ what: "x", reason: "y" }] };
     const { order, result } = play({}, {}, { "raising baseline": [own, CRASH], "competition baseline": CRASH });
     expect(order).toEqual([...FIRST, "raising baseline", "competition baseline", ...OTHERS, ...LAST]);
-    expect(notTriedIn(result())).toEqual([
-      `incrementing the generation: ${CRASHED}`,
-      `copies and a deleted child: ${CRASHED}`,
-    ]);
+    expect(notTriedIn(result())).toEqual([`incrementing the generation: ${CRASHED}`, `a deleted child: ${CRASHED}`]);
   });
 
   it("is still named if the samples then show a race", () => {
     const special = {
       "raising baseline": [{}, CRASH],
       "competition baseline": CRASH,
-      "samples together pods": DUPLICATE,
+      "samples answers pods": DUPLICATE,
     };
     expect(notTriedIn(play({}, {}, special).result())).toContain(`incrementing the generation: ${CRASHED}`);
   });
@@ -225,11 +243,11 @@ describe("the result", () => {
       races: [],
       delaySeconds: 2,
       delayed: ["pods"],
-      alsoTried: ["pods held for 2s and delivered together", "responses to writes of pods delayed by 2s"],
+      alsoTried: ["responses to writes of pods delayed by 2s"],
       unchanged: ["tasks"],
       unstable: [],
       unconfirmed: [],
-      runs: 5,
+      runs: 4,
       exercised: [{ resource: "pods", created: 1, changed: 0, deleted: 0 }],
       samples: [],
       lastingErrors: [],
@@ -250,7 +268,7 @@ describe("the result", () => {
 
   it("has a difference that did not repeat as unconfirmed", () => {
     expect(play({}, {}, { "raising late pods": [DUPLICATE] }).result().unconfirmed).toEqual([
-      "with pods delayed by 1s, with copies and a deleted child, created pods/a: 2 instead of 1",
+      "with pods delayed by 1s, with a deleted child, created pods/a: 2 instead of 1",
     ]);
   });
 
@@ -285,7 +303,7 @@ describe("the result", () => {
     [
       "what the user has not chosen",
       [{ ...LATE, resource: "pods" }, BOTH_TYPES, { "samples late pods": DUPLICATE }],
-      ["the delay kinds together, answers: another kind was chosen", "delaying tasks: another type was chosen"],
+      ["the delay kinds answers: another kind was chosen", "delaying tasks: another type was chosen"],
     ],
     [
       "what it skips for a timer",
@@ -316,7 +334,7 @@ describe("the result", () => {
         { "raising baseline": [{ facts: [POD, state("remains"), state("value", { field: "spec.a", value: "x" })] }] },
       ],
       [
-        "comparing remaining pods/a: this varies even between runs without a delay, which may also be a race",
+        "comparing remaining pods/*: this varies even between runs without a delay, which may also be a race",
         "comparing pods spec.a: the values vary even between runs without a delay",
       ],
     ],
@@ -346,9 +364,9 @@ describe("the result", () => {
   });
 
   it.each([
-    [5, ["delaying tasks", "copies and a deleted child", LIFE]],
-    [7, ["copies and a deleted child", LIFE]],
-    [8, ["copies and a deleted child, while delaying tasks", LIFE]],
+    [5, ["delaying tasks", "a deleted child", LIFE]],
+    [7, ["a deleted child", LIFE]],
+    [8, ["a deleted child, while delaying tasks", LIFE]],
   ])("names what remains after a failure in run %i", (count, expected) => {
     const { notTried } = play({}, BOTH_TYPES, { "samples late pods": DUPLICATE }).result(count, "no etcd");
     const remaining = notTried.filter(({ reason }) => reason === "the trial ended early: no etcd");

@@ -60,6 +60,11 @@ describe("an action", () => {
     });
   });
 
+  it("lets no step of the control end at its first extra create", () => {
+    const create = { key: "create", fact: { kind: "created" } };
+    expect(evaluate(times(2, delayed(create, STATE))).next.awaited).toEqual([[], []]);
+  });
+
   it("lets a step of the control end once it shows the actions and the states of that step", () => {
     expect(evaluate(times(2, delayed(ACTION, STATE))).next.awaited).toEqual([["action", "state"], ["action"]]);
   });

@@ -111,16 +111,13 @@ describe("a run", () => {
   });
 
   it.each([
-    ["samples", false, "Never", "Running", true],
-    ["samples", false, "Always", "Running", false],
-    ["ending-pods", false, "Never", "Succeeded", true],
-    ["samples", true, "Never", "Pending", false],
-  ])("of the scene %s, shared: %s, leaves a pod with restartPolicy %s %s", async (name, isShared, policy, ...rest) => {
+    [false, "Running"],
+    [true, "Pending"],
+  ])("in a cluster that is shared: %s leaves a pod with restartPolicy Never %s", async (isShared, expected) => {
     let phase;
     const read = async (api) => (phase = (await api.require("GET", `${CORE}/pods/p`)).status.phase);
-    const options = { plan: { scene: { name } }, cluster: { isShared } };
-    const { hasEndlessTask } = await play({ 1_100: createPod(policy), 3_000: read }, options);
-    expect([phase, hasEndlessTask]).toEqual(rest);
+    await play({ 1_100: createPod("Never"), 3_000: read }, { cluster: { isShared } });
+    expect(phase).toBe(expected);
   });
 
   it.each([

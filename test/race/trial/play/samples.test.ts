@@ -201,40 +201,14 @@ describe("an applied sample", () => {
     expect(await api.require("GET", `${TASK_PATH}/a`)).toMatchObject({ metadata: { generation } });
   });
 
-  it("is copied with a suffix, or else the refusal is returned", async () => {
+  it("is created again only once it is gone", async () => {
     const { samples } = await open();
     await samples.apply(fileOf(TASK));
-    expect(await samples.copy(samples.applied[0], "-b")).toMatchObject({ path: `${TASK_PATH}/a-b` });
-    expect(await samples.copy(samples.applied[0], "-b")).toEqual({
-      refusal: expect.stringContaining("already exists"),
-    });
-  });
-
-  const REPEATING = { child: "a", labels: [{ app: "a" }], other: "a-2", image: "a", secretNamespace: "a" };
-  const NAMESAKE = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } };
-
-  it.each([
-    ["changes the values that repeat its name", [], { ...REPEATING, child: "a-b", labels: [{ app: "a-b" }] }],
-    ["keeps them if another sample has that name", [NAMESAKE], REPEATING],
-  ])("has a copy that %s", async (_, others, spec) => {
-    const { samples } = await open();
-    await samples.apply({ name: "a.yaml", objects: [{ ...TASK, spec: REPEATING }, ...others] });
-    expect((await samples.copy(samples.applied[0], "-b")).draft.spec).toEqual(spec);
-  });
-
-  it("has a copy with its own values if the changed ones are refused", async () => {
-    const { samples } = await open((inner) => (request) => {
-      const isRefused = Buffer.from(request.body ?? "").includes('"child":"a-b"');
-      return responding(isRefused ? "POST" : "none", 422, { message: "no" })(inner)(request);
-    });
-    await samples.apply(fileOf({ ...TASK, spec: REPEATING }));
-    expect((await samples.copy(samples.applied[0], "-b")).draft.spec).toEqual(REPEATING);
-  });
-
-  it("with a generated name is copied without the suffix", async () => {
-    const { samples } = await open();
-    await samples.apply(fileOf({ ...TASK, metadata: { generateName: "a-" } }));
-    expect((await samples.copy(samples.applied[0], "-b")).path).toMatch(/\/a-\w{5}$/);
+    const [first] = samples.applied;
+    expect(await samples.createAgain(first)).toContain("already exists");
+    await samples.delete(first);
+    expect([await samples.createAgain(first)]).toEqual(samples.applied);
+    expect(samples.applied[0].uid).not.toBe(first.uid);
   });
 
   it.each([

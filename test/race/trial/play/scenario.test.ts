@@ -37,10 +37,12 @@ async function play({ objects = ["Task/a"], guarded = [], writes = {}, refusals 
     },
     raiseGeneration: async ({ path }) => !act(`raise ${path}`),
     delete: async ({ path }) => (act(`delete ${path.split("/").at(-1)}`) ? "in use" : undefined),
-    copy: async ({ type, path }, suffix) =>
-      act(`copy ${path}${suffix}`) ? { refusal: "taken" } : appliedOf(`${type.kind}/${path}${suffix}`),
+    createAgain: async (sample) => (act(`create ${sample.path}`) ? "taken" : { ...sample, uid: `${sample.uid}2` }),
   };
-  const mirror = { entries: new Map(applied.map(({ uid }) => [uid, { hadFinalizer: guarded.includes(uid) }])) };
+  const removedAt = options.isStuck ? undefined : 1n;
+  const mirror = {
+    entries: new Map(applied.map(({ uid }) => [uid, { hadFinalizer: guarded.includes(uid), removedAt }])),
+  };
   const listeners = [];
   const recorder = { writes: [], onWrite: (listener) => listeners.push(listener), transportFor: (actor) => actor };
   for (const [ms, text] of Object.entries(writes)) {
@@ -91,7 +93,7 @@ describe("the steps", () => {
     [{ files: ["a.yaml", "b.yaml"] }, ["a.yaml", "b.yaml, then work", "the deletion"]],
     [{ objects: ["Namespace/a"] }, ["a.yaml, then work"]],
     [{ script: SUCCESS }, ["a.yaml", "the scenario, then work", "the deletion"]],
-    [{ scene: COMPETITION }, ["a.yaml, then work", "the deletion of a child and its replacement", "two copies"]],
+    [{ scene: COMPETITION }, ["a.yaml, then work", "the deletion of a child and its replacement"]],
   ])("with %j are %j", async (options, steps) => {
     expect(await play(options)).toMatchObject({ steps, problem: undefined });
   });
@@ -177,8 +179,12 @@ describe("the deletion", () => {
   });
 
   it("begins with the samples that have a finalizer, one by one", async () => {
-    const { log } = await play({ objects: ["Task/a", "Task/b", "Secret/c", "Secret/d"], guarded: ["a", "b"] });
-    expect(log.slice(2)).toEqual(["7000 delete b", "8000 delete a", "9000 delete d", "9000 delete c"]);
+    const { log } = await play({
+      objects: ["Task/a", "Task/b", "Secret/c", "Secret/d"],
+      guarded: ["a", "b"],
+      isStuck: true,
+    });
+    expect(log).toEqual(["5000 delete b", "6000 delete a", "7000 delete d", "7000 delete c"]);
   });
 
   it.each([
@@ -192,27 +198,37 @@ describe("the deletion", () => {
   });
 });
 
-describe("a copy of a sample with a finalizer", () => {
+describe("a deleted sample with a finalizer", () => {
   it.each([
-    ["created pods/p", 5_300],
-    ["changed pods/p", 6_000],
-    ["created pods/p scenario", 6_000],
-  ])("is deleted once, without a touch, after `%s` at %i", async (write, ms) => {
-    const { log, shortLives } = await play({ guarded: ["a"], writes: { 100: "changed tasks/t", 5_100: write } });
-    expect(log).toEqual(["5000 copy a-brief", `${ms} delete a-brief`, "7000 delete a"]);
-    expect(shortLives).toEqual([{ owner: "a-brief", from: 1, to: 2 }]);
+    ["created pods/p", 6_300],
+    ["changed pods/p", 7_000],
+    ["created pods/p scenario", 7_000],
+  ])("is recreated and deleted once more, without a touch, after `%s` at %i", async (write, ms) => {
+    const { log, shortLives } = await play({ guarded: ["a"], writes: { 100: "changed tasks/t", 6_100: write } });
+    expect(log).toEqual(["5000 delete a", "6000 create a", `${ms} delete a`]);
+    expect(shortLives).toEqual([{ owner: "a2", from: 1, to: 2 }]);
   });
 
-  it("is made of the first such sample of each kind", async () => {
+  it("is recreated only if it is the first of its kind", async () => {
     const { only } = await play({ objects: ["Task/a", "Task/b", "Task/c", "Secret/d"], guarded: ["b", "c", "d"] });
-    expect(only("copy")).toEqual(["5000 copy b-brief", "7000 copy d-brief"]);
+    expect(only("create")).toEqual(["6000 create d", "10000 create b"]);
   });
 
-  it("is listed as not tried if it is refused", async () => {
-    const { only, notTried } = await play({ guarded: ["a"], refusals: { "copy a-brief": 1 } });
-    const reason = "the API server rejected a copy of the sample: taken";
+  it.each([
+    ["after a script", { script: SUCCESS }, 0],
+    ["in the scene that recreates all samples", { scene: { name: "second-life" } }, 1],
+  ])("has no short life %s", async (_, options, creates) => {
+    const { only, shortLives } = await play({ guarded: ["a"], ...options });
+    expect([only("create").length, shortLives]).toEqual([creates, []]);
+  });
+
+  it.each([
+    [{ refusals: { "create a": 1 } }, "taken"],
+    [{ isStuck: true }, "it was not removed"],
+  ])("is listed as not tried with %j", async (options, reason) => {
+    const { only, notTried } = await play({ guarded: ["a"], ...options });
     expect(notTried).toEqual([{ what: "deleting a Task while its children are being created", reason }]);
-    expect(only("delete")).toEqual(["7000 delete a"]);
+    expect(only("delete")).toEqual(["5000 delete a"]);
   });
 });
 
@@ -246,13 +262,8 @@ describe("the competition", () => {
     expect(only("delete")).toEqual(["5000 delete p", ...deletions]);
   });
 
-  it("copies the first sample of each custom kind twice, with time for a healthy cache between", async () => {
-    const { log } = await compete({}, { objects: ["Task/a", "Task/b", "CronTask/c", "Secret/d"] });
-    expect(log).toEqual(["10000 copy a-copy1", "10000 copy c-copy1", "10200 copy a-copy2", "10200 copy c-copy2"]);
-  });
-
-  it("lists what it cannot try without a child and without a custom sample", async () => {
+  it("lists what it cannot try without a child", async () => {
     const { notTried } = await compete({}, { objects: ["Secret/a"] });
-    expect(notTried.map(({ what }) => what)).toEqual(["deleting a child", "competing copies"]);
+    expect(notTried.map(({ what }) => what)).toEqual(["deleting a child"]);
   });
 });

@@ -3,7 +3,7 @@ import { resources } from "stalewatch";
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../../../src/cli/tables/race.ts";
-import { Api, EventReader } from "../../../../src/race/trial/index.ts";
+import { Api } from "../../../../src/race/trial/index.ts";
 import { noopLog, sleep } from "../../../../src/library/base/index.ts";
 import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, TASK, TASKS } from "../../controllers.ts";
 
@@ -37,8 +37,6 @@ const racyAfter = (ms, firstStage) => async (context) => {
   return ageOf(context) < ms ? context.requeue.after(EVERY_SECOND) : await RACES.duplicate(context);
 };
 
-const finalizerWithShortJob = (context) => RACES.finalizer({ ...context, write: withShortNames(context.write) });
-
 const withHarmlessRefusals = async (context, api) => {
   const named = { metadata: { generateName: "a-" } };
   await api.require("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", named);
@@ -46,14 +44,6 @@ const withHarmlessRefusals = async (context, api) => {
   await api.send("POST", "/api/v1/namespaces/missing/events", named);
   await api.send("POST", "/api/v1/namespaces", { metadata: { name: "default" } });
   await correct(context);
-};
-
-/** Has its race only after its pod has succeeded. */
-const afterPod = (restartPolicy) => async (context, api) => {
-  const pods = "/api/v1/namespaces/default/pods";
-  await api.send("POST", pods, { metadata: { name: "a" }, spec: { ...JOB_SPEC.template.spec, restartPolicy } });
-  const { status } = await api.require("GET", `${pods}/a`);
-  return status?.phase === "Succeeded" ? await RACES.duplicate(context) : context.requeue.after(EVERY_SECOND);
 };
 
 const createSettings = ({ write }) => write.create(resources.configMaps, { metadata: { name: "a" } }).catch(() => {});
@@ -75,7 +65,7 @@ describe("a pass", () => {
         "Without a delay, the controller created 1 jobs.batch.",
         "State that the samples reached: tasks.example.com/a: no phase and no conditions",
         "Not tried:",
-        "- the delay kinds together, answers: another kind was chosen",
+        "- the delay kinds answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
         "- anything after a pause of over 15s: if the controller resumes after RequeueAfter or another timer, set --settle higher than that interval",
         "The trial covers only this scenario, and cannot see effects outside the cluster.\n",
@@ -109,16 +99,6 @@ describe("a pass", () => {
     expect([races, notTried[0].what]).toEqual([[], expect.stringMatching(/^updating the samples/)]);
   });
 
-  it("names a copy that the API server refuses", async () => {
-    const samples = [{ ...TASK, metadata: { name: "a".repeat(250) } }];
-    const { notTried } = await trial(finalizerWithShortJob, { samples, try: ["together"] });
-    const reason = expect.stringMatching(/rejected a copy of the sample: .*metadata.name/);
-    expect(notTried.slice(0, 2)).toEqual([
-      { what: "deleting a Task while its children are being created", reason },
-      { what: "several Task objects", reason },
-    ]);
-  });
-
   it("does not take a deletion in the foreground for the removal of a finalizer", async () => {
     const maps = "/api/v1/namespaces/default/configmaps";
     // The child stays only if the cache lacks the Job, but it is the garbage collector that lets its owner go.
@@ -142,13 +122,6 @@ describe("a pass", () => {
     expect([races, exercised.map(({ resource }) => resource), notTried.length]).toEqual([[], ["jobs.batch"], 2]);
   });
 });
-
-function withShortNames(write) {
-  return {
-    patch: (...args) => write.patch(...args),
-    create: (type, draft) => write.create(type, { ...draft, metadata: { name: "a" } }),
-  };
-}
 
 describe("the surroundings", () => {
   it.each([
@@ -174,17 +147,6 @@ describe("the surroundings", () => {
   });
 });
 
-describe("a pod that is never restarted", () => {
-  it.each([
-    ["Never", ["ending-pods"]],
-    ["Always", []],
-  ])("ends in extra runs: with restartPolicy %s, the races are in %j", async (policy, scenarios) => {
-    const reconcile = async (context, api) => (await onlyStatus(context), await afterPod(policy)(context, api));
-    const { races } = await trial(reconcile, { resource: undefined, try: undefined, settleMs: 3_000 });
-    expect(races.map(({ scenario }) => scenario)).toEqual(scenarios);
-  });
-});
-
 /** Notes in its status that it has seen its Job run, which only a late cache can miss. */
 const notingTheStart = (isSticky) => async (context, api) => {
   const { object, cached, write } = context;
@@ -206,41 +168,6 @@ it.each([
   ["has also taken its own Job for a duplicate", true, 1],
 ])("a late program that %s (%s) has %i races", async (_, isSticky, races) => {
   expect((await trial(notingTheStart(isSticky), { delayMs: 2_000 })).races).toHaveLength(races);
-});
-
-it("a late program that cleans up a pod which has just ended with its Job has no race", async () => {
-  const pods = "/api/v1/namespaces/default/pods";
-  const program = async ({ cluster, env, signal }) => {
-    const api = new Api(cluster.transport, env.clock, signal);
-    const reconcile = async (context) => {
-      const [job] = context.cached(resources.jobs).ownedBy(context.object);
-      if (!job) {
-        await api.send("POST", pods, { metadata: { name: "worker" }, spec: JOB_SPEC.template.spec });
-        await sleep(env.clock, 500, signal);
-        await createJob(context).catch(() => {});
-      } else if (job.status.succeeded && phase === "Running") await api.send("DELETE", `${pods}/worker`);
-    };
-    let phase;
-    const request = { method: "GET", path: `${pods}?watch=true`, headers: {}, signal };
-    const watch = async () => {
-      const reader = new EventReader();
-      for await (const chunk of (await cluster.transport.exchange(request)).body) {
-        for (const { object } of reader.read(chunk))
-          if (object.metadata.name === "worker") phase = object.status?.phase;
-      }
-    };
-    await Promise.all([
-      watch(),
-      managerOf(reconcile, false, { cluster, env: { ...env, log: noopLog } }).run({ signal }),
-    ]);
-  };
-  const { races, unconfirmed } = await trial(undefined, {
-    program,
-    resource: "pods",
-    try: undefined,
-    scenario: async () => {},
-  });
-  expect([races, unconfirmed]).toEqual([[], [expect.stringContaining("deleted pods/")]]);
 });
 
 describe("time", () => {

@@ -1,6 +1,6 @@
 // What the report of a race says: its differences, its evidence and its advice.
 import { describe, expect, it } from "vitest";
-import { causesOf } from "../../../../src/race/trial/report/accepted.ts";
+import { titlesToAccept } from "../../../../src/race/trial/judge/accepted.ts";
 import { fixesFor } from "../../../../src/race/trial/report/fixes.ts";
 import { describeAttempt, describeRace } from "../../../../src/race/trial/report/race.ts";
 import { differenceOf } from "../../../../src/race/trial/report/differences.ts";
@@ -69,21 +69,23 @@ describe("a difference", () => {
     [["created", "deleted", "replaced", "owner-first", "crashed", "endless"], ["value"]],
     [["key", "status", "remains", "value"], []],
   ])("of the kinds %j is a cause, and of %j is not", (causes, consequences) => {
-    const differences = [...causes, ...consequences].map((kind) => ({ kind }));
-    expect(causesOf({ differences }).map(({ kind }) => kind)).toEqual(causes);
+    const differences = [...causes, ...consequences].map((kind) => ({ kind, title: kind }));
+    expect(titlesToAccept(differences)).toEqual(causes);
   });
 });
 
 it.each([
   [undefined, "samples", "without a delay"],
-  [DELAY, "ending-pods", "pods delayed by 1s, with pods that exit"],
+  [DELAY, "competition", "pods delayed by 1s, with a deleted child"],
 ])("the delay %j in the scene %s is described as %j", (delay, scene, text) => {
   expect(describeAttempt(delay, scene)).toBe(text);
 });
 
 function raceOf(facts, more = {}) {
   const run = record({ log: ["bye"], ...more });
-  return describeRace({ delay: DELAY, deviations: facts.map((fact) => ({ fact })), run, shownIn: [run] }, []);
+  return describeRace({ delay: DELAY, deviations: facts.map((fact) => ({ fact })), run, shownIn: [run] }, [
+    record({ facts: [] }),
+  ]);
 }
 
 describe("a race", () => {

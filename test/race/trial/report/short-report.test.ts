@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { renderRaces, renderTrial } from "../../../../src/cli/tables/race.ts";
 import { summarizeLine } from "../../../../src/formats/log-lines/index.ts";
 import { Baseline } from "../../../../src/race/trial/judge/baseline.ts";
-import { findBlame } from "../../../../src/race/trial/report/blame.ts";
 import { byHarm, describeHarm } from "../../../../src/race/trial/report/harm.ts";
 import { lineAt } from "../../../../src/race/trial/report/log-evidence.ts";
 import { created, record, state, times, write } from "../../recorded-runs.ts";
@@ -37,31 +36,6 @@ describe("the harm", () => {
     [UNREADY, ["Ready=False"], 'after a.yaml, tasks/a lacks Ready=True, and has Ready=False: "no disk"'],
   ])("has the message of the sample: %#", (deviation, status, text) => {
     expect(describeHarm(deviation, runWith(status, true))).toBe(text);
-  });
-});
-
-describe("the blame for a state", () => {
-  const STALE = [{ uid: "b", version: "b1", arrivedAt: 0, deliveredAt: 1_000 }];
-  const writes = [change(100, "status.phase"), change(200, "status.phase"), change(300, "status.message")];
-  const conflict = (sentAt) => ({ ...change(sentAt), uid: "", refusal: "Conflict" });
-  const blamedAt = (deviations, run) =>
-    findBlame(deviations, record({ writes, events: STALE, ...run }), []).write.sentAt;
-
-  it("goes to the write that has set it, and not to a later one of the object", () => {
-    expect(blamedAt([ERROR])).toBe(200);
-  });
-
-  it("goes to an action that came before it", () => {
-    expect(blamedAt([ERROR, more({ kind: "created", write: write("created", "pods", { sentAt: 50 }) })])).toBe(50);
-  });
-
-  it.each([
-    [400, 400],
-    [250, 300],
-  ])("that is missing goes to a conflict at %i only if no write has followed", (sentAt, expected) => {
-    const label = less(ofTask("key", { field: "label a" }));
-    const later = write("changed", "pods", { name: "z", sentAt: expected === 400 ? 500 : 0 });
-    expect(blamedAt([label], { writes: [...writes, later], conflicts: [conflict(sentAt)] })).toBe(expected);
   });
 });
 

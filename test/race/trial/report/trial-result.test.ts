@@ -236,7 +236,7 @@ describe("a refusal in the runs without a delay", () => {
       play({ without: [run] })
         .result()
         .notTried.map(({ what }) => what),
-    ).toEqual([...notTried, "the delay kinds together, answers"]);
+    ).toEqual([...notTried, "the delay kinds answers"]);
   });
 
   it("is named if the program does not start", () => {

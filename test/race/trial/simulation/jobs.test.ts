@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { findFacts } from "../../../../src/race/trial/play/facts/kinds.ts";
-import { mayEnd } from "../../../../src/race/trial/simulation/index.ts";
 import { conditionsOf, JOB, JOBS, ownedBy, pod, PODS, start } from "./simulated-cluster.ts";
 
 const A = `${JOBS}/a`;
@@ -123,11 +122,10 @@ describe("a Job", () => {
     expect([await phases(), conditionsOf((await get(A)).status)]).toEqual([[], ["Failed=True"]]);
   });
 
-  it("has pods that are not compared, and that ask for no runs in which pods end", async () => {
+  it("has pods that are not compared", async () => {
     const { send, names, history } = await start();
     await send("POST", JOBS, JOB);
     const path = `${PODS}/${(await names(PODS))[0]}`;
-    expect([...history.mirror.entries.values()].some(mayEnd)).toBe(false);
     await send("DELETE", path);
     expect(findFacts(history).map(({ resource }) => resource)).toEqual(["jobs.batch"]);
   });

@@ -177,14 +177,10 @@ describe("a pod", () => {
     expect(new Set(await addresses(Array.from({ length: 30 }, (_, index) => `a-${index}`))).size).toBe(30);
   });
 
-  it.each([
-    ["Never", true, "Succeeded"],
-    ["Never", false, "Running"],
-    ["Always", true, "Running"],
-  ])("with restartPolicy %s and endsPods %s is %s", async (restartPolicy, endsPods, phase) => {
-    const { send, get } = await start({ endsPods });
+  it.each(["Never", "Always"])("with restartPolicy %s keeps running", async (restartPolicy) => {
+    const { send, get } = await start();
     await send("POST", PODS, pod("a", { restartPolicy }));
-    expect((await get(`${PODS}/a`)).status.phase).toBe(phase);
+    expect((await get(`${PODS}/a`)).status.phase).toBe("Running");
   });
 });
 
@@ -281,11 +277,11 @@ describe("the status", () => {
     expect(await names("/api/v1/nodes")).toEqual([]);
   });
 
-  it("of a task is running after 200 ms, and has succeeded a second later", async () => {
-    const { send, get } = await start({ endsPods: true });
-    await send("POST", PODS, pod("a", { restartPolicy: "Never", nodeName: "other" }), 200);
-    const { status: running } = await send("GET", `${PODS}/a`, undefined, 1_000);
-    const { status: ended } = await get(`${PODS}/a`);
+  it("of a Job's pod is running after 200 ms, and has succeeded a second later", async () => {
+    const { send, get } = await start();
+    await send("POST", JOBS, JOB, 200);
+    const [{ status: running }] = (await send("GET", PODS, undefined, 1_000)).items;
+    const [{ status: ended }] = (await get(PODS)).items;
     expect(conditionsOf(running)).toContain("Ready=True");
     expect(running.containerStatuses).toMatchObject([
       { name: "main", ready: true, started: true, state: { running: { startedAt: NOW } } },
@@ -324,12 +320,6 @@ describe("the status", () => {
     await send("POST", PODS, pod("a"), 100);
     await send("PATCH", `${PODS}/a/status`, { status: { phase: "Failed" } });
     expect((await get(`${PODS}/a`)).status.phase).toBe("Failed");
-  });
-
-  it("of another type with restartPolicy Never is not that of a task", async () => {
-    const { send, get } = await start({ endsPods: true });
-    await send("POST", JOBS, { ...JOB, spec: { ...JOB.spec, restartPolicy: "Never" } });
-    expect((await get(`${JOBS}/a`)).status.succeeded).toBe(1);
   });
 });
 

@@ -37,7 +37,7 @@ export async function start(options = {}) {
   const mirror = new Mirror(api, undefined, stop.signal);
   const recorder = new RunRecorder(api.transport, mirror, undefined, clock, stop.signal);
   const program = new Api(recorder.transportFor("program"), clock, stop.signal);
-  simulate(api, mirror, { clock, signal: stop.signal, endsPods: false, managedTypes: new Set(), ...options });
+  simulate(api, mirror, { clock, signal: stop.signal, managedTypes: new Set(), ...options });
   onTestFinished(async () => {
     const { failure } = mirror;
     stop.abort();

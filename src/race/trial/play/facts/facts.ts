@@ -46,6 +46,8 @@ export interface Fact {
   readonly isSample?: boolean;
   /** The children that were still there when their owner went. */
   readonly children?: readonly LeftChild[];
+  /** Set if the scenario deleted that owner while its children were being created. */
+  readonly isShortLived?: boolean;
   readonly problem?: RunProblem;
   readonly step?: RunStep;
   /** The program's write that most likely caused the fact. Not compared. */
@@ -73,18 +75,13 @@ interface WrittenObject {
 
 type FactBody = Omit<Fact, "kind">;
 
-/** The name suffixes for copies of a sample. The copies compete and either may win, so facts don't tell them apart. */
-export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
-
-export const BRIEF_SUFFIX = "-brief";
-
 /**
- * A copy of a sample that we delete while the program is creating its children. How far the program gets depends on
+ * A sample that we recreate, and delete while the program is creating its children. How far the program gets depends on
  * timing, so those children aren't compared.
  */
-export interface ShortLivedCopy {
+export interface ShortLife {
   readonly owner: string;
-  /** Objects created by `writes.slice(from, to)` count as children of the copy. */
+  /** Objects created by `writes.slice(from, to)` count as children of the sample. */
   readonly from: number;
   readonly to: number;
 }
@@ -93,7 +90,7 @@ export interface RunState {
   readonly mirror: Mirror;
   readonly writes: readonly RunWrite[];
   readonly events: readonly RunEvent[];
-  readonly shortLives: readonly ShortLivedCopy[];
+  readonly shortLives: readonly ShortLife[];
   /** The namespace of the run. In an existing cluster it differs between runs, and names may contain it. */
   readonly namespace: string;
   /** What has ended the run early. */
@@ -199,13 +196,14 @@ function findWrites(
 ): FactBody[] {
   const { mirror, shortLives } = history;
   const duringShortLives = createdIn(shortLives, history.writes);
-  const isCopy = ({ object }: MirrorEntry): boolean => shortLives.some(({ owner }) => owner === object.metadata.uid);
+  const isShortLived = ({ object }: MirrorEntry): boolean =>
+    shortLives.some(({ owner }) => owner === object.metadata.uid);
   return writtenObjects({ ...history, shortLives: [] }).flatMap(({ entry, writes }) => {
     const write = writes.find((each) => each.verb === verb);
     if (write?.actor !== "program") return [];
     const owners = mirror.ancestorsOf(entry);
     const isDuringShortLife = duringShortLives.has(write.uid);
-    if (isDuringShortLife && owners.some(isCopy)) return [];
+    if (isDuringShortLife && owners.some(isShortLived)) return [];
     const isExcused = isDuringShortLife || owners.some((owner) => excuses(owner, entry));
     return { ...subjectOf(entry, history), write, ...(isExcused && { isExcused }) };
   });
@@ -252,7 +250,9 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
         ...subjectOf(entry, history),
         isOwned: Boolean(entry.object.metadata.ownerReferences?.length),
       }));
-    return children.length > 0 ? [{ ...subjectOf(owner, history), children, write }] : [];
+    return children.length > 0
+      ? [{ ...subjectOf(owner, history), children, write, isShortLived: shortLife !== undefined }]
+      : [];
   });
 }
 
@@ -273,7 +273,7 @@ function unawaitedTypes({ mirror, writes, events }: RunState): ReadonlySet<strin
   return new Set(deletions.filter(isUnawaited).map(({ resource }) => resource));
 }
 
-/** Returns the objects that the program or the scenario has written, in the order of their first write, without short-lived copies. */
+/** Returns the objects that the program or the scenario has written, in the order of their first write, without those of a short life. */
 function writtenObjects({ mirror, writes, shortLives }: RunState): readonly WrittenObject[] {
   const leftOut = createdIn(shortLives, writes);
   return [...Map.groupBy(writes, ({ uid }) => uid)].flatMap(([uid, own]) => {
@@ -290,7 +290,7 @@ function createdObjects(history: RunState): readonly WrittenObject[] {
   return writtenObjects(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
 }
 
-function createdIn(shortLives: readonly ShortLivedCopy[], writes: readonly RunWrite[]): ReadonlySet<string> {
+function createdIn(shortLives: readonly ShortLife[], writes: readonly RunWrite[]): ReadonlySet<string> {
   const during = shortLives.flatMap(({ from, to }) => writes.slice(from, to));
   return new Set(during.filter(({ verb }) => verb === "created").map(({ uid }) => uid));
 }
@@ -308,10 +308,9 @@ function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
   return generateName !== undefined && name.length === generateName.length + SUFFIX_LENGTH;
 }
 
-/** Returns the text without the namespace of the run, and without the number of a copy. */
+/** Returns the text without the namespace of the run. */
 function normalize(text: string, { namespace }: RunState): string {
-  const withoutCopySuffix = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
-  return namespace === "default" ? withoutCopySuffix : withoutCopySuffix.replaceAll(namespace, "NAMESPACE");
+  return namespace === "default" ? text : text.replaceAll(namespace, "NAMESPACE");
 }
 
 /**

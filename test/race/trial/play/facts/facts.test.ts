@@ -1,7 +1,7 @@
 // The facts that a trial finds in the objects and the writes of a run.
 import { describe, expect, it } from "vitest";
 import { findFacts } from "../../../../../src/race/trial/play/facts/kinds.ts";
-import { factTitle } from "../../../../../src/race/trial/report/differences.ts";
+import { factTitle } from "../../../../../src/race/trial/judge/accepted.ts";
 import { Mirror } from "../../../../../src/race/trial/cluster/mirror.ts";
 import { STEP, write } from "../../../recorded-runs.ts";
 
@@ -43,7 +43,7 @@ describe("the remaining objects", () => {
     ]);
   });
 
-  it("lack what was created during the life of a short-lived copy, but not what was only changed", () => {
+  it("lack what was created during the life of a short-lived sample, but not what was only changed", () => {
     const entries = ["a", "b", "c"].map((name) => entry(name));
     const writes = [written("created", "a"), written("created", "b"), written("changed", "a"), written("created", "c")];
     expect(namesOf("remains", entries, { writes, shortLives: [{ from: 1, to: 3 }] })).toEqual(["a", "c"]);
@@ -52,7 +52,6 @@ describe("the remaining objects", () => {
   it.each([
     ["a-xk2lp", "a-", "default", "a-*"],
     ["a-chosen", "a-", "default", "a-chosen"],
-    ["a-copy1-a-copy2", undefined, "default", "a-copy-a-copy"],
     ["a-run7", undefined, "run7", "a-NAMESPACE"],
     ["a-default", undefined, "default", "a-default"],
   ])("have the name %s with the prefix %s in the namespace %s as %s", (name, generateName, namespace, expected) => {
@@ -152,11 +151,11 @@ describe.each([
 });
 
 it.each([
-  ["is left out if it belongs to the copy", "copy", []],
+  ["is left out if it belongs to the sample", "brief", []],
   ["is excused if it belongs to another owner", "other", ["(a)"]],
-])("a create during the life of a short-lived copy %s", (_, owner, names) => {
-  const entries = [entry("a", ownedBy(owner)), entry("copy"), entry("other")];
-  const more = { writes: [written("created", "a")], shortLives: [{ owner: "copy", from: 0, to: 1 }] };
+])("a create during the life of a short-lived sample %s", (_, owner, names) => {
+  const entries = [entry("a", ownedBy(owner)), entry("brief"), entry("other")];
+  const more = { writes: [written("created", "a")], shortLives: [{ owner: "brief", from: 0, to: 1 }] };
   expect(namesOf("created", entries, more)).toEqual(names);
 });
 
@@ -195,7 +194,7 @@ describe("an owner", () => {
     expect(namesOf("owner-first", entries)).toEqual(names);
   });
 
-  it("names its children, and as a short-lived copy not their children", () => {
+  it("names its children, and as a short-lived sample not their children", () => {
     const entries = [owner(), child(), entry("b"), entry("c", ownedBy("a"))];
     const [{ children }] = factsOf("owner-first", entries, { shortLives: [{ owner: "top", from: 0, to: 4 }] });
     expect(children).toEqual([
@@ -214,8 +213,8 @@ describe("an owner", () => {
   it.each([
     ["has what was created during its life as children", "top", 2, ["top"]],
     ["is not its own child", "top", 1, []],
-    ["does not have the children of another copy", "other", 2, []],
-  ])("that is a short-lived copy %s", (_, uid, to, names) => {
+    ["does not have the children of another sample", "other", 2, []],
+  ])("that is a short-lived sample %s", (_, uid, to, names) => {
     const shortLives = [{ owner: uid, from: 0, to }];
     expect(namesOf("owner-first", [owner(), entry("a")], { shortLives })).toEqual(names);
   });

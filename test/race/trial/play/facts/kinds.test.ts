@@ -25,6 +25,12 @@ async function grow({ cluster, env }) {
   await api.require("PATCH", `${TEAM_PATH}/red`, { spec: { size: 3 } });
 }
 
+/** Creates two more Teams in quick succession, as a file with several samples does. */
+async function compete({ cluster, env }) {
+  const api = new Api(cluster.transport, env.clock);
+  for (const name of ["blue", "green"]) await api.require("POST", TEAM_PATH, { ...RED, metadata: { name } });
+}
+
 const duplicating = ({ own, create }) => ({
   reconcile: async (team) => (await own(team)).length > 0 || create(team, undefined, { data: { a: "b" } }),
 });
@@ -36,15 +42,16 @@ const seatInSecret = (tools) =>
     create: (team, name, { data }) => tools.create(team, name, { data: { seat: btoa(data.seat) } }),
   });
 
-// It gives up on its status if the response to its first create is slow.
-const impatient = ({ create, setStatus, env, teams }) => ({
-  onlySpec: true,
-  onChild: (type, { metadata }) =>
-    type === "DELETED" && teams.size > 0 && create({ metadata: metadata.ownerReferences[0] }, metadata.name),
+/** Takes the spare child if its cache shows it, or else creates its own. Its status says which one it got. */
+const pooling = ({ cached, create, patch, read, setStatus, env }) => ({
   async reconcile(team) {
-    const from = env.clock.monotonic();
-    if ((await create(team, team.metadata.name)) && env.clock.monotonic() - from < 500)
-      await setStatus(team, { phase: "Done" });
+    if ((await read(team)).status) return;
+    await create(team, "spare");
+    await sleep(env.clock, 50);
+    const name = cached.has("spare") ? "spare" : "own";
+    if (name === "own") await create(team, name);
+    else await patch(name, { metadata: { annotations: { adopted: "yes" } } }).then(() => create(team, "refill"));
+    await setStatus(team, { child: name });
   },
 });
 
@@ -85,12 +92,12 @@ describe("a trial", () => {
   it.each([
     [
       "seat",
-      {},
+      { scenario: compete },
       [
         "late",
-        "competition",
+        "samples",
         "configmaps",
-        'after two copies, configmaps/red-copy-seat has "1" instead of "2" in data.seat',
+        'after the scenario, configmaps/green-seat has "2" instead of "3" in data.seat',
       ],
     ],
     [
@@ -117,7 +124,7 @@ describe("a trial", () => {
     ["generation", {}, ["late", "competition", "configmaps", "created configmaps/red-*: 4 instead of 2"]],
     [
       "lost",
-      {},
+      { try: ["together"] },
       [
         "together",
         "competition",
@@ -150,7 +157,7 @@ describe("a trial", () => {
   it("has only the runs with late events if no other kind is chosen", async () => {
     const result = await trial(programOf(FAULTS.generation, false), { try: ["late"] });
     expect(result).toMatchObject({ races: [], runs: 4, alsoTried: [] });
-    expect(result.notTried).toEqual([{ what: "the delay kinds together, answers", reason: "another kind was chosen" }]);
+    expect(result.notTried).toEqual([{ what: "the delay kinds answers", reason: "another kind was chosen" }]);
   });
 
   it("prints no value of an object that is only extra", async () => {
@@ -159,36 +166,17 @@ describe("a trial", () => {
   });
 
   it("never prints the value of a Secret", async () => {
-    expect(summaryOf(await trial(programOf(seatInSecret, false, "secrets")))[0].at(-1)).toBe(
-      "after two copies, secrets/red-copy-seat has a different value in data.seat",
+    expect(summaryOf(await trial(programOf(seatInSecret, false, "secrets"), { scenario: compete }))[0].at(3)).toBe(
+      "after the scenario, secrets/green-seat has a different value in data.seat",
     );
   });
 
-  it("explains a late response", async () => {
-    const { races } = await trial(programOf(FAULTS.writeback, false), { samples: [], scenario: grow });
-    expect(races[0].timeline.map(({ text }) => text)).toEqual([
-      "the controller changed teams.example.com/red (status.observedGeneration)",
-      "the watch reported that the controller changed teams.example.com/red (status.observedGeneration)",
-      "the watch reported that the scenario changed teams.example.com/red (spec.size)",
-      "the controller got the response to its write",
-    ]);
+  it("names no cause for a state", async () => {
+    expect((await trial(programOf(FAULTS.marker, false))).races).toMatchObject([{ cause: "", timeline: [] }]);
   });
 
-  it("blames no write of a later step for a state", async () => {
-    const { races } = await trial(programOf(impatient, false), { resource: "configmaps", try: ["answers"] });
-    expect(races[0].timeline.map(({ text }) => text)).toEqual([
-      "the controller created configmaps/red",
-      "the watch reported that the controller created configmaps/red",
-      "the controller got the response to its write",
-    ]);
-  });
-
-  it("shows the object that has lost a marker in the timeline", async () => {
-    const { races } = await trial(programOf(FAULTS.marker, false));
-    expect(races[0].timeline).toEqual([
-      { seconds: 0, text: "the controller created configmaps/red" },
-      { seconds: 1, text: "the watch delivered configmaps/red" },
-    ]);
+  it("does not accuse a program that falls back to creating an object", async () => {
+    expect((await trial(programOf(pooling, false), { try: ["late"] })).races).toEqual([]);
   });
 });
 
@@ -277,7 +265,7 @@ describe("a correct program", () => {
       onTeam: (team) => "stalewatchTouch" in team && (tools.teams.clear(), onField(tools.teams)),
     });
     const { races, alsoTried, notTried } = await trial(programOf(define, true), { resource: "configmaps" });
-    expect([races, alsoTried.length]).toEqual([[], 4]);
+    expect([races, alsoTried.length]).toEqual([[], 3]);
     expect(notTried[0]).toEqual({ what: "incrementing the generation", reason: expect.stringMatching(reason) });
   });
 });
