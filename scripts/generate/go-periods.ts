@@ -45,7 +45,7 @@ export function recommendedPeriodsForGo(): string {
     const workload = { ...USUAL, ...change };
     const { changeLoad, ...values } = workload;
     const changesPerSecond = (changeLoad * values.workers * (1 - values.errorShare)) / values.reconcileSeconds;
-    const inputs = inputsFrom("go/stalewatch", { ...values, changesPerSecond });
+    const inputs = inputsFrom("exported", { ...values, changesPerSecond });
     const { recommendedSeconds } = recommend("", { inputs, missing: [] });
     return `  ${JSON.stringify({ ...workload, recommendedSeconds })}`;
   });

@@ -6,13 +6,12 @@
 //
 // Where we can, we ignore scrapes from before the worker count changed, or before a restart ended an overload. If
 // what's left isn't enough, the result says what's missing instead of guessing. steps.ts defines "life" and "step".
-import { roundedDuration } from "../library/base/index.ts";
 import {
   type Inputs,
   inputsFrom,
   type Measurement,
+  type Missing,
   missingHistory,
-  ROUND_OF_REQUEUES,
   SHORTEST_SHARE,
   type Values,
   valuesOf,
@@ -44,14 +43,8 @@ import {
 import { measureWait } from "./waits.ts";
 import { lastWorkerIncrease } from "./worker-increase.ts";
 
-/**
- * Also the `source` of an inferred sync period. cli/tables/tune.ts and library/tuning recognize a guess by this name or
- * its "workqueue_" prefix.
- */
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
-const STILL_LISTING =
-  "A full pass over all objects. The controller is still working through its first list, so try again when it has finished.";
 /** How long we allow for a standby to take over, before we report that no replica is active. */
 const FAILOVER_SECONDS = 300;
 
@@ -69,11 +62,8 @@ export function measureHistory(
 ): Measurement {
   const scrapes = instances.flat();
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
-  if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
-    return lacking(
-      `An active replica. The last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never enqueued anything. If there are objects, check that a leader is running, and that its target is up.`,
-    );
-  }
+  if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS)
+    return lacking({ reason: "active-replica", seconds: idleSeconds });
   const all = instances.flatMap(splitIntoLives);
   const pressure = measurePressure(all, known);
   const isOverloaded = pressure?.isOverloaded ?? false;
@@ -92,13 +82,13 @@ export function measureHistory(
   return {
     ...measurement,
     inputs: {
-      ...inputsFrom(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
-      ...inputsFrom("controller_runtime_reconcile_total", {
+      ...inferred(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
+      ...inferred("controller_runtime_reconcile_total", {
         requeueAfterSeconds: requeues?.coversAll ? requeues.seconds : undefined,
       }),
       ...measurement.inputs,
       // Use the current process's workers, because earlier processes may have had a different number.
-      ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
+      ...(pressure?.isOverloaded && inferred(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
     },
     load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
     pressure,
@@ -185,11 +175,8 @@ function measureInputs(
   const { requeues } = history.rhythm;
   const known = { ...(requeues?.coversAll && { requeueAfterSeconds: requeues.seconds }), ...given };
   const working = history.lives.flat().filter((step) => step.reconciles > 0);
-  if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
-    return lacking(
-      `A single controller. Several processes use this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
-    );
-  }
+  if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length)
+    return lacking({ reason: "one-process" });
   const measured = measureResyncs(history, known, leastScrapes, estimate === undefined);
   if (measured.missing.length === 0 || !estimate) return measured;
   const expected = { ...valuesOf(estimate), ...known };
@@ -207,15 +194,13 @@ function measureResyncs(
   const steps = lives.flat();
   const { scrapes, interval } = scrapeCount(history);
   const reconciles = total(steps, "reconciles");
-  if (restartsBeforeResync(processes, known)) {
-    return lacking(
-      "At least one resync. No process has been observed for a full sync period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
-    );
-  }
+  if (restartsBeforeResync(processes, known)) return lacking({ reason: "long-process" });
   const period = reconciles > 0 && needsResyncs(requeues, known, lacksEstimate) ? known.syncPeriodSeconds : 0;
   // We ignore the first list's reconciles, but shouldn't claim that there were none.
   const isListing = steps.length === 0 && processes.some((life) => life.at(-1)?.reconciles);
-  const tooShort = isListing ? lacking(STILL_LISTING) : missingHistory(scrapes * interval, reconciles, period);
+  const tooShort = isListing
+    ? lacking({ reason: "first-list" })
+    : missingHistory(scrapes * interval, reconciles, period);
   if (scrapes < leastScrapes) {
     const mayBeOverloaded = scrapes < OVERLOAD_SCRAPES && isAlwaysDeep(steps);
     return tooFewScrapes(history, mayBeOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES, tooShort);
@@ -261,9 +246,9 @@ function contradictsEstimate(history: History, expected: Partial<Values>): boole
 function estimateResyncs(history: History, expected: Partial<Values>, estimate: Inputs): Measurement {
   const { processes, lives, rhythm } = history;
   if (scrapeCount(history).scrapes < OVERLOAD_SCRAPES) return tooFewScrapes(history, OVERLOAD_SCRAPES, { missing: [] });
-  // The estimate has only the objects that the current process has reconciled.
-  /** The estimate only covers objects that the current process has reconciled, so wait for its first list. */
-  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0))) return lacking(STILL_LISTING);
+  // The estimate only covers objects that the current process has reconciled, so wait for its first list.
+  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0)))
+    return lacking({ reason: "first-list" });
   // Until a resync is due, there's none hidden among the changes to subtract.
   const syncPeriodSeconds = isResyncDue(history, expected) ? expected.syncPeriodSeconds : undefined;
   const { inputs } = measureJumps(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);
@@ -283,14 +268,11 @@ function withTotals(
   return {
     inputs: {
       ...inputs,
-      ...inputsFrom(WORK, { workers }),
-      ...inputsFrom("controller_runtime_reconcile_errors_total", { errorShare }),
-      ...inputsFrom(ADDS, { historySeconds: scrapes * interval }),
+      ...inferred(WORK, { workers }),
+      ...inferred("controller_runtime_reconcile_errors_total", { errorShare }),
+      ...inferred(ADDS, { historySeconds: scrapes * interval }),
     },
-    missing:
-      (known.workers ?? workers)
-        ? missing
-        : [...missing, "controller_runtime_max_concurrent_reconciles. Set --workers."],
+    missing: (known.workers ?? workers) ? missing : [...missing, { reason: "workers" }],
     drainSeconds,
   };
 }
@@ -299,13 +281,16 @@ function withTotals(
 function tooFewScrapes(history: History, needed: number, other: Omit<Measurement, "inputs">): Measurement {
   const { scrapes, interval } = scrapeCount(history);
   const seconds = (needed - scrapes) * interval;
-  const when = interval > 0 ? `in ${roundedDuration(seconds)}` : "later";
-  const text = `${needed} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}${history.isCutOff ? ", or increase --history" : ""}.`;
-  return { ...lacking(text, ...other.missing), waitSeconds: Math.max(seconds, other.waitSeconds ?? 0) || undefined };
+  const few = { reason: "scrapes", count: scrapes, of: needed, seconds, isCutOff: history.isCutOff } as const;
+  return { ...lacking(few, ...other.missing), waitSeconds: Math.max(seconds, other.waitSeconds ?? 0) || undefined };
 }
 
-function lacking(...missing: readonly string[]): Measurement {
+function lacking(...missing: readonly Missing[]): Measurement {
   return { inputs: {}, missing };
+}
+
+function inferred(metric: string, values: Parameters<typeof inputsFrom>[1]): Inputs {
+  return inputsFrom("inferred", values, metric);
 }
 
 /** Whether the controller keeps restarting before its first resync is due. */
@@ -331,11 +316,11 @@ function measureSpread(steps: readonly QueueStep[], known: Partial<Values>): Mea
   const changeSeconds =
     changes > 0.05 * reconciles ? Math.max(0, work - (reconciles - changes) * reconcileSeconds) / changes : undefined;
   const inputs = {
-    ...inputsFrom(WORK, { reconcileSeconds, changeSeconds }),
-    ...inputsFrom("stalewatch_reconcile_triggers_total", {
+    ...inferred(WORK, { reconcileSeconds, changeSeconds }),
+    ...inferred("stalewatch_reconcile_triggers_total", {
       changesPerSecond: withoutRequeues(changes / total(steps, "seconds"), known),
     }),
-    ...inputsFrom("stalewatch_recovered_triggers_total", { recoveredTriggers: total(steps, "recoveredTriggers") }),
+    ...inferred("stalewatch_recovered_triggers_total", { recoveredTriggers: total(steps, "recoveredTriggers") }),
   };
   return { inputs, missing: [] };
 }
@@ -367,8 +352,8 @@ function measureJumps(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm
   const drainSeconds = quantile(drains, 0.5);
   return {
     inputs: {
-      ...inputsFrom(ADDS, { objects, changesPerSecond }),
-      ...inputsFrom(ROUND_OF_REQUEUES, { objects: round }),
+      ...inferred(ADDS, { objects, changesPerSecond }),
+      ...inputsFrom("requeue-round", { objects: round }, "adds per requeue interval"),
       ...durations(during, between),
     },
     missing: [],
@@ -409,7 +394,7 @@ function durations(during: readonly QueueStep[], between: readonly QueueStep[]):
   const extra = (name: keyof QueueStep): number => total(during, name) - share * total(between, name);
   const alone =
     Math.min(extra("workSeconds"), extra("reconciles")) > 0 ? extra("workSeconds") / extra("reconciles") : 0;
-  return inputsFrom(WORK, { reconcileSeconds: alone || mean(during) || mean(between), changeSeconds: mean(between) });
+  return inferred(WORK, { reconcileSeconds: alone || mean(during) || mean(between), changeSeconds: mean(between) });
 }
 
 /** Subtracts the requeues whose interval is known, because the model adds them itself. */
@@ -420,18 +405,12 @@ function withoutRequeues(
   return Math.max(0, addsPerSecond - objects / requeueAfterSeconds);
 }
 
-/** Returns an entry for `Measurement.missing`. The CLI parses these sentences, so read the rules there first. */
-function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undefined, perPeriod: number): string {
-  if (perPeriod > 1) {
-    return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
-  }
-  if (periodSeconds === 0) return "The number of objects, which can only be measured during a resync. Set --objects.";
-  if (isAlwaysDeep(steps)) {
-    return `The number of objects. The queue is always full, so resyncs are not visible in ${ADDS}. Set --objects, --sync-period and, if reconciles requeue, --requeue-after.`;
-  }
-  if (periodSeconds === undefined && perPeriod === 1)
-    return `The sync period. The bursts in ${ADDS} could be either resyncs or requeues. Set --sync-period, --objects and --requeue-after.`;
-  if (periodSeconds === undefined)
-    return `Regular resyncs. There are none in ${roundedDuration(total(steps, "seconds"))} of ${ADDS}. It takes four periods after startup to detect them (40h with controller-runtime's default), or two if you set --sync-period. For an answer now, set --objects.`;
-  return `Resyncs in ${ADDS}. The first one comes two periods after startup. A predicate such as GenerationChangedPredicate may drop them, in which case the period has no effect. If there are few objects, or fewer than three scrapes per period, set --objects.`;
+function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undefined, perPeriod: number): Missing {
+  if (perPeriod > 1) return { reason: "several-jumps", value: perPeriod };
+  if (periodSeconds === 0) return { reason: "resyncs-off" };
+  if (isAlwaysDeep(steps)) return { reason: "full-queue" };
+  if (periodSeconds !== undefined) return { reason: "first-resync" };
+  return perPeriod === 1
+    ? { reason: "unclear-bursts" }
+    : { reason: "regular-resyncs", seconds: total(steps, "seconds") };
 }

@@ -72,12 +72,8 @@ export function notesOnReplicas(replicas: readonly PromSeries[]): readonly strin
   ];
 }
 
-/** Series with the same instance are taken for copies and merged, which must not happen to two clusters. Returns the text for `missing`. */
+/** Series with the same instance are taken for copies and merged, which must not happen to two clusters. Returns the label that tells them apart. */
 export function findAmbiguity(replicas: readonly PromSeries[]): string | undefined {
   const copies = Map.groupBy(replicas, ({ labels }) => labels["instance"]);
-  const label = [...copies.values()].map(findUnknownLabel).find(Boolean);
-  return (
-    label &&
-    `A single controller. Several series have the same instance, and differ in the ${label} label. Set --cluster-label ${label}, or choose one with --prometheus-selector.`
-  );
+  return [...copies.values()].map(findUnknownLabel).find(Boolean);
 }

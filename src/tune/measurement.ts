@@ -4,7 +4,15 @@
 // its history. So with `--workers 8` for a controller that exports 2, the advice assumes 8, and a note points out the
 // difference.
 import { exactDuration, roundedDuration } from "../library/base/index.ts";
-import { type CountedWork, type Inputs, type Measurement, type Pressure, valuesOf } from "../library/tuning/index.ts";
+import {
+  CHECK_TARGET,
+  type CountedWork,
+  type Inputs,
+  type Measurement,
+  type Missing,
+  type Pressure,
+  valuesOf,
+} from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { hasWorkedForAnHour, measureCalls, readCloudCalls } from "./calls.ts";
 import { readFaults } from "./faults.ts";
@@ -30,8 +38,6 @@ import {
 import { withStaleCaches } from "./stale-caches.ts";
 import { HOUR, MIN_SCRAPES, OVERLOAD_SCRAPES, presentSteps, type QueueScrape, splitIntoLives } from "./steps.ts";
 import { inputsOfWork, readWork } from "./work.ts";
-
-export const CHECK_TARGET = "Check that the controller is running, and that its target is up.";
 
 interface MeasurementScope {
   /** How many scrapes to read. */
@@ -135,19 +141,16 @@ async function withWatchedTypes(
 async function explainIfUnmeasurable(
   reader: SeriesReader,
   series: Parameters<typeof absentMetric>[0],
-): Promise<string | false> {
+): Promise<Missing | false> {
   const ambiguity = findAmbiguity(reader.replicas);
-  if (ambiguity) return ambiguity;
+  if (ambiguity) return { reason: "cluster-label", name: ambiguity };
   const hasWorked = series.reconciles.some(
     ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
   );
   if (!hasWorked && (await reader.gauge(reader.processMetric("leader_election_master_status"))) === 0)
-    return "Metrics from the leader. Only a standby is being scraped. Check that a leader is running, and that its target is up.";
+    return { reason: "leader" };
   const absent = absentMetric(series);
-  return (
-    absent &&
-    `${absent}. Check that the controller has reconciled something, and that no metric_relabel_configs drop the metric. To size it without that metric, use --objects and --reconcile-time instead of --prometheus.`
-  );
+  return absent && { reason: "metric", name: absent };
 }
 
 async function readRecentWork(

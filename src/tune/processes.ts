@@ -3,7 +3,8 @@
 // Suppose that one scrape job covers two operators, each with several controllers. The `job` label would lump them
 // together, so we group by `instance`. A standby may export some of its leader's queues too, so each queue is only
 // assigned once.
-import { oneLine, roundedDuration } from "../library/base/index.ts";
+import { oneLine } from "../library/base/index.ts";
+import type { Missing } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { controllerMatchers, identityLabels, identityNames, matchersOf } from "./identity.ts";
 import type { PromQuery } from "./reader.ts";
@@ -79,12 +80,9 @@ export async function controllerNames(wanted: string, options: QueryOptions): Pr
   return [...new Set([...names, ...earlier.map(({ name }) => name)])].toSorted();
 }
 
-/** Returns the text for `missing` if Prometheus has no queue at all. */
-export function missingQueues({ selector, historySeconds }: QueryOptions): string {
-  const within = `in the last ${roundedDuration(historySeconds)}`;
-  return selector === ""
-    ? `workqueue_adds_total. Have Prometheus scrape the /metrics endpoint of a controller with a work queue. It hasn't seen one ${within}.`
-    : `workqueue_adds_total{${oneLine(selector)}}: nothing matches ${within}. Check --prometheus-selector.`;
+/** Says that Prometheus has no queue at all. */
+export function missingQueues({ selector, historySeconds }: QueryOptions): Missing {
+  return { reason: "queues", selector: oneLine(selector), seconds: historySeconds };
 }
 
 /**

@@ -4,10 +4,10 @@
 // backward for its last scrape, and evaluate everything at that time. We also work out the scrape interval first,
 // because every query window must be a multiple of it. Responses are only cached for the duration of one call.
 import { oneLine } from "../library/base/index.ts";
-import type { Inputs, Measurement } from "../library/tuning/index.ts";
+import type { Inputs, Measurement, Missing } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { controllerMatchers, identityLabels, identityNames, matchersOf } from "./identity.ts";
-import { CHECK_TARGET, measureController } from "./measurement.ts";
+import { measureController } from "./measurement.ts";
 import { findQueues, keyOf, missingQueues, type QueryOptions, type ScrapedQueue } from "./processes.ts";
 import { MAX_POINTS, MAX_SCRAPES, memoized, SeriesReader } from "./reader.ts";
 import { sameInstance } from "./series.ts";
@@ -36,15 +36,14 @@ export async function measureWithPrometheus(
     // A selector without a label also matches the controllers that have it.
     const names = identity.filter((name) => replicas.some(({ labels }) => name in labels));
     const choices = [...new Set(replicas.map(controllerMatchers(replicas, names)))].slice(0, 5);
-    const quoted = choices.map((choice) => `'${oneLine(choice)}'`).join(" or ");
     return {
       inputs: given,
-      missing: [`A single controller. There are ${count} with this name. Set --prometheus-selector to ${quoted}.`],
+      missing: [{ reason: "selector", count, choices: choices.map(oneLine) }],
       selectors: choices.map((choice) => joinMatchers(choice, options.selector)),
     };
   }
   const interval = scrapeInterval(sameInstance(await query(`${adds}${LAST_SCRAPES}`, first.samples[0]?.[0]), first));
-  if (interval === undefined) return { inputs: given, missing: [ONE_SCRAPE] };
+  if (interval === undefined) return { inputs: given, missing: [{ reason: "second-scrape" }] };
   const selector = joinMatchers(matchersOf(identity, first.labels), options.selector);
   const reader = new SeriesReader({ query, controller, replicas, identity, selector, interval, isShared: false });
   const points = pointsWithin(options.historySeconds, interval);
@@ -87,7 +86,7 @@ export async function measureTogether(
     if (!replicas || hasNamesake)
       return await measureWithPrometheus(controller, given, { ...options, selector: queue.selector });
     const interval = scrapeInterval(sameInstance(scrapesByQueue.get(keyOf(queue)) ?? [], replicas[0]));
-    if (interval === undefined) return { inputs: given, missing: [ONE_SCRAPE] };
+    if (interval === undefined) return { inputs: given, missing: [{ reason: "second-scrape" }] };
     const reader = new SeriesReader({ query, controller, replicas, identity, selector, interval, isShared: true });
     return await measureController(reader, given, {
       points: Math.min(mostPoints, pointsWithin(historySeconds, interval)),
@@ -105,11 +104,9 @@ function pointsWithin(historySeconds: number, interval: number): number {
   return Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
 }
 
-async function explainMissingScrapes(controller: string, options: QueryOptions): Promise<string> {
+async function explainMissingScrapes(controller: string, options: QueryOptions): Promise<Missing> {
   const isKnown = (await findQueues(options)).some(({ name }) => name === controller);
-  return isKnown
-    ? `More scrapes. Prometheus has only a few, and they have stopped. ${CHECK_TARGET}`
-    : missingQueues(options);
+  return isKnown ? { reason: "more-scrapes" } : missingQueues(options);
 }
 
 /**
@@ -130,7 +127,6 @@ async function findLastScrape(
 
 /** Long enough for four scrapes at five minutes, the longest interval that works with Prometheus's default lookback. */
 const LAST_SCRAPES = "[1200s]";
-const ONE_SCRAPE = "Two consecutive scrapes of workqueue_adds_total. Try again after the next scrape.";
 
 /** Returns the scrape interval in whole seconds: the median of up to three gaps before the last scrape. */
 function scrapeInterval(scrapes: PromSeries | undefined): number | undefined {

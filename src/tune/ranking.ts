@@ -5,6 +5,7 @@
 // its neighbors into account.
 import {
   assess,
+  describeMissing,
   type Inputs,
   type Measurement,
   type ProcessRecommendation,
@@ -56,7 +57,7 @@ export async function rankControllers(given: Inputs, options: QueryOptions): Pro
     .toSorted();
   if (queues.length === 0) {
     const only = `A controller's metrics. The only queues found are internal ones, such as ${leftOut[0]}. Have Prometheus scrape your controller's /metrics endpoint.`;
-    return { controllers: [], leftOut, missing: [found.length > 0 ? only : missingQueues(options)] };
+    return { controllers: [], leftOut, missing: [found.length > 0 ? only : describeMissing(missingQueues(options))] };
   }
   const members = await measureAll(queues, given, options);
   const processes = (await findProcesses(options)).map((process) => new Set(process.map(keyOf)));

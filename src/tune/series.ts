@@ -25,10 +25,13 @@ export const LONGEST_RUNNING = "workqueue_longest_running_processor_seconds";
 
 type HistoryQuery = (selection: MetricSelection) => Promise<readonly PromSeries[]>;
 
+async function readInput(reader: SeriesReader, name: keyof Inputs, metric: string, instance?: string): Promise<Inputs> {
+  return inputsFrom("exported", { [name]: await reader.gauge(reader.controllerMetric(metric), instance) }, metric);
+}
+
 /** Reads the settings that the controller exports, preferably from the replica `instance`. */
 export async function readGauges(reader: SeriesReader, instance?: string): Promise<Inputs> {
-  const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
-    inputsFrom(metric, { [name]: await reader.gauge(reader.controllerMetric(metric), instance) });
+  const input = (name: keyof Inputs, metric: string): Promise<Inputs> => readInput(reader, name, metric, instance);
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
   const objects = await input("objects", resyncObjects.name);
@@ -37,14 +40,13 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
   const isLibrary =
     period.syncPeriodSeconds !== undefined &&
     (objects.objects ?? (await reader.gauge(reader.controllerMetric(TRIGGERS)))) !== undefined;
+  const priorityQueue = (await reader.gauge(reader.queueMetric("workqueue_depth", 'priority!=""'))) !== undefined;
   return {
     ...period,
     ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
-    ...inputsFrom("workqueue_depth", {
-      priorityQueue: (await reader.gauge(reader.queueMetric("workqueue_depth", 'priority!=""'))) !== undefined,
-    }),
+    ...inputsFrom("exported", { priorityQueue }, "workqueue_depth"),
     ...(isLibrary && {
-      ...inputsFrom(syncPeriod.name, { resync: "spread" }),
+      ...inputsFrom("exported", { resync: "spread" }, syncPeriod.name),
       ...objects,
       ...(await input("reconcileSeconds", resyncReconcileSeconds.name)),
     }),
@@ -53,21 +55,13 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
 
 /** Reads the Go package's estimate of a resync. Undefined without that package, or before the first reconcile. */
 export async function readEstimate(reader: SeriesReader): Promise<Inputs | undefined> {
-  const objects = await reader.gauge(reader.controllerMetric(ESTIMATED_OBJECTS));
-  if (objects === undefined) return undefined;
-  return {
-    ...inputsFrom(ESTIMATED_OBJECTS, { objects }),
-    ...inputsFrom(ESTIMATED_SECONDS, {
-      reconcileSeconds: await reader.gauge(reader.controllerMetric(ESTIMATED_SECONDS)),
-    }),
-  };
+  const inputs = await readInput(reader, "objects", ESTIMATED_OBJECTS);
+  return inputs.objects && { ...inputs, ...(await readInput(reader, "reconcileSeconds", ESTIMATED_SECONDS)) };
 }
 
 /** Reads the Go package's count of the objects, once for each type that the controller owns or watches. */
-export async function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
-  return inputsFrom(ESTIMATED_RECONCILES, {
-    objects: await reader.gauge(reader.controllerMetric(ESTIMATED_RECONCILES)),
-  });
+export function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
+  return readInput(reader, "objects", ESTIMATED_RECONCILES);
 }
 
 type QueueSeries = Readonly<Record<Exclude<keyof QueueScrape, "atSeconds" | RecentColumn>, readonly PromSeries[]>>;
@@ -231,7 +225,10 @@ function lastTimeOf(samples: PromSeries["samples"]): number {
   return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
 }
 
-export function absentMetric({ workSeconds, depth }: QueueSeries): string | false {
+export function absentMetric({
+  workSeconds,
+  depth,
+}: QueueSeries): "workqueue_work_duration_seconds" | "workqueue_depth" | false {
   return workSeconds.length === 0 ? "workqueue_work_duration_seconds" : depth.length === 0 && "workqueue_depth";
 }
 

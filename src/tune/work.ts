@@ -211,14 +211,14 @@ export function inputsOfWork(work: readonly Work[], { objects = Infinity, ...val
   const isOfAll = interval.objects + (main.busyWorkers ?? values.workers ?? 0) >= 0.9 * objects;
   const likeness = reconcileSeconds && values.reconcileSeconds ? reconcileSeconds / values.reconcileSeconds : 1;
   if (!isOfAll || interval.firedShare < 0.4 || likeness < 0.5 || likeness > 2) return {};
-  const length = inputsFrom(DELAY, { requeueAfterSeconds: interval.seconds });
+  const length = inputsFrom("exported", { requeueAfterSeconds: interval.seconds }, DELAY);
   if (main.busyWorkers === null) return length;
   const others = work.filter((one) => one !== main && (one.cause === "changes" || one.cause === "requeues"));
   const changesPerSecond = others.reduce((sum, one) => sum + one.reconcilesPerSecond, 0);
   const busyWorkers = others.reduce((sum, one) => sum + (one.busyWorkers ?? 0), 0);
   return {
     ...length,
-    ...inputsFrom(RECONCILES, { changesPerSecond }),
-    ...inputsFrom(SECONDS, { changeSeconds: busyWorkers / changesPerSecond }),
+    ...inputsFrom("exported", { changesPerSecond }, RECONCILES),
+    ...inputsFrom("exported", { changeSeconds: busyWorkers / changesPerSecond }, SECONDS),
   };
 }

@@ -114,7 +114,7 @@ describe("before the first resync of a controller with go/stalewatch", () => {
 
   it("prefers the flags", async () => {
     const { inputs } = await tune(started(20), {}, inputsFrom("flag", { objects: 9_000 }));
-    expect(inputs.objects).toEqual({ value: 9_000, source: "flag" });
+    expect(inputs.objects).toEqual({ value: 9_000, origin: "flag", source: "flag" });
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { measureHistory, type QueueScrape } from "../../src/tune/index.ts";
-import { recommend } from "../../src/library/tuning/index.ts";
+import { describeMissing, recommend } from "../../src/library/tuning/index.ts";
 import { NOTHING } from "./scrapes.ts";
 
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
@@ -83,7 +83,7 @@ describe("the history of a controller", () => {
     ["a full sync period", Array.from({ length: 20 }, (_, at) => life(at * 480, 480)), 600],
     ["Several processes", [life(0, 14_400), life(0, 14_400)], 600],
   ])("is not enough, and names %s", (expected, instances, syncPeriodSeconds) => {
-    expect(measureHistory(instances, { syncPeriodSeconds, workers: 1 }).missing).toEqual([
+    expect(measureHistory(instances, { syncPeriodSeconds, workers: 1 }).missing.map(describeMissing)).toEqual([
       expect.stringContaining(expected),
     ]);
   });

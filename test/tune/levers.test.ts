@@ -42,7 +42,11 @@ describe("a controller that polls too much", () => {
   it("has the given interval, else the exported one, and none that is invented", async () => {
     const given = await after({}).tune({ requeueAfterSeconds: 90 });
     expect(given).toMatchObject({ intervals: [{ seconds: 90 }], notes: [expect.stringContaining("exports 1m")] });
-    expect((await after({}).tune()).inputs.requeueAfterSeconds).toEqual({ value: 60, source: "requeue_delay_seconds" });
+    expect((await after({}).tune()).inputs.requeueAfterSeconds).toEqual({
+      value: 60,
+      origin: "exported",
+      source: "requeue_delay_seconds",
+    });
     expect(await after({ hasPackage: false }).tune()).toMatchObject({ intervals: [{ seconds: null }] });
   });
 

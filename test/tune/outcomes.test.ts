@@ -264,5 +264,7 @@ it.each([
     isBacklogged: true,
     parts: [],
   };
-  expect(recommend("orders", { inputs: {}, missing: ["History."], counted, pressure, load }).remedy).toBe(remedy);
+  expect(recommend("orders", { inputs: {}, missing: [{ reason: "first-list" }], counted, pressure, load }).remedy).toBe(
+    remedy,
+  );
 });

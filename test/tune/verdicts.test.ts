@@ -231,6 +231,6 @@ it.each([
   const reconcilesPerSecond = reconciles / 600;
   const resyncs = { cause: "resyncs", interval: null, reconcilesPerSecond, busyWorkers: 30 * reconcilesPerSecond };
   const counted = { seconds: 600, work: [{ ...resyncs, reconcileSeconds: 30 }], changes: [] };
-  const situation = assess("orders", { inputs: {}, missing: ["History."], exportedObjects: 20, counted });
+  const situation = assess("orders", { inputs: {}, missing: [{ reason: "first-list" }], exportedObjects: 20, counted });
   expect(estimateDemand(situation, 600)?.periodic[0].reconcileSeconds).toBe(seconds);
 });

@@ -178,7 +178,8 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
 }
 
 /** Reassesses a controller's own inputs with the flags on top. --objects plus --reconcile-time clears its `missing`. */
-function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation, given: Inputs): Situation {
+function withGiven(advice: Recommendation, given: Inputs): Situation {
+  const { controller, inputs, missingInputs: missing = [], waitSeconds } = advice;
   const lacking =
     given.objects && given.reconcileSeconds ? { missing: [] } : { missing, waitSeconds: waitSeconds ?? undefined };
   return assess(controller, { inputs: { ...inputs, ...given }, ...lacking });

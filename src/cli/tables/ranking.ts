@@ -154,7 +154,7 @@ function worstWaitOf({ wait }: RankedController): string {
 
 function durationOf(input: Inputs["syncPeriodSeconds"]): string {
   if (!input) return "-";
-  return input.value === 0 ? "off" : `${roundedDuration(input.value)}${input.source === "assumed" ? " (assumed)" : ""}`;
+  return input.value === 0 ? "off" : `${roundedDuration(input.value)}${input.origin === "assumed" ? " (assumed)" : ""}`;
 }
 
 function largestOf({
@@ -237,9 +237,7 @@ function alternativeOf(ranked: RankedController): string {
   return ranked.intervals.length > 0 ? `, or ${describeIntervals(ranked)}` : "";
 }
 
-/**
- * Shortens the first entry to the name of what's missing. `Measurement.missing` requires each entry to start with that.
- */
+/** Shortens the first entry to its first sentence, to fit a column. */
 function firstMissing({ missing: [first = ""] }: RankedController): string {
   return first.replace(/[.:;] .*/, "").replace(/^./, (letter) => letter.toLowerCase());
 }

@@ -68,9 +68,7 @@ function describePeriod(advice: Recommendation): string {
   if (today === null) return `The current sync period isn't known. ${range}`;
   if (advice.guesses.some(({ flag }) => flag !== "--requeue-after")) return range;
   if (advice.decision !== "keep") return `${describePeriodChange(advice, today, recommendedSeconds)} ${range}`;
-  // src/tune/history.ts names a period that it inferred from bursts after the metric that showed them,
-  // workqueue_adds_total. If that source gets another name, a guess is printed here as a fact.
-  const isInferred = advice.inputs.syncPeriodSeconds?.source.startsWith("workqueue_");
+  const isInferred = advice.inputs.syncPeriodSeconds?.origin === "inferred";
   const subject = isInferred
     ? `The sync period, which seems to be ${exactDuration(today)},`
     : `The sync period of ${exactDuration(today)}`;
@@ -86,15 +84,13 @@ function describePeriodChange(advice: Recommendation, today: number, recommended
 }
 
 /** Says why there is no range of good periods, and what it would take to get one. */
-function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missing }: Recommendation): string {
+function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missingInputs }: Recommendation): string {
   if (changes.some(({ setting }) => setting === "sync-period") && decision === "lengthen-interval")
     return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
   if (limit !== null) return "The sync period can be evaluated once this is fixed.";
   const separate = "Whether the sync period is right is a separate question.";
   if (waitSeconds !== null) return `${separate} It can be evaluated in ${roundedDuration(waitSeconds)}.`;
-  // This finds the flags in the sentences of `missing`, most of which come from src/tune/history.ts and
-  // library/tuning/period.ts. Any mention of one of these flags there becomes advice to set it.
-  const flags = new Set(missing.join(" ").match(/--(objects|sync-period|requeue-after|repair-within|workers)\b/g));
+  const flags = new Set(missingInputs.flatMap((one) => one.flags));
   if (flags.size === 0) return `${separate} The details say what it takes to evaluate it.`;
   return `${separate} To have it evaluated, set ${new Intl.ListFormat("en-US").format(flags)}.`;
 }

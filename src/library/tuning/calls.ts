@@ -24,7 +24,7 @@ export function findCallRate(situation: Situation): CallRate | undefined {
   const { measurement, inputs, values, settings } = situation;
   const { calls, load } = measurement;
   const { callsPerReconcile = 0, callBudgetWindowSeconds: window = 1 } = values;
-  const isGiven = inputs.callsPerReconcile?.source === "flag";
+  const isGiven = inputs.callsPerReconcile?.origin === "flag";
   if (!load) return isGiven || values.callBudgetPerSecond ? planCallRate(situation, window) : undefined;
   if (!calls) return undefined;
   if (calls.cloud || !isGiven) {

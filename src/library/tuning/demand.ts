@@ -53,7 +53,7 @@ export function estimateDemand(situation: Situation, periodSeconds: number | und
   const requeues = findRequeues(situation, pressure);
   const resyncs = findResyncs(situation, periodSeconds);
   if (requeues.length === 0 && (period || resyncs.length === 0 || !resyncsDominate(situation))) return undefined;
-  const isPlanned = inputs.changesPerSecond?.source === "flag";
+  const isPlanned = inputs.changesPerSecond?.origin === "flag";
   return {
     periodic: [...requeues, ...resyncs],
     otherWorkers:
@@ -79,8 +79,8 @@ function findRequeues(
   { measurement, inputs, values, settings }: Situation,
   pressure: Pressure | undefined,
 ): readonly Periodic[] {
-  const isGiven = inputs.requeueAfterSeconds?.source === "flag";
-  const givenSeconds = inputs.reconcileSeconds?.source === "flag" ? values.reconcileSeconds : undefined;
+  const isGiven = inputs.requeueAfterSeconds?.origin === "flag";
+  const givenSeconds = inputs.reconcileSeconds?.origin === "flag" ? values.reconcileSeconds : undefined;
   const exported = pressure && !isGiven ? exportedRequeues(measurement, pressure, givenSeconds) : [];
   // Shorter delays come from a limiter or a backoff, and the flag for the interval must never be set from one of those.
   if (exported.length > 0)
@@ -150,7 +150,7 @@ function exportedRequeues(
   const starved = Math.min(countStarvedKeys(measurement) ?? 0, depth - counted + resting);
   // Objects of the first list that have never had their turn will requeue too.
   const unreached = isOverloaded ? requeueShare * Math.max(0, depth - counted, starved) : 0;
-  const planned = exportedObjects && inputs.objects?.source === "flag" ? inputs.objects.value / exportedObjects : 1;
+  const planned = exportedObjects && inputs.objects?.origin === "flag" ? inputs.objects.value / exportedObjects : 1;
   const scale = planned * (1 + unreached / Math.max(1, counted + requeueShare * busyWorkers));
   return work.flatMap(({ interval, ...one }) => {
     if (!interval) return [];

@@ -136,7 +136,7 @@ function judgeRepair(situation: Situation, limit: number): Judgement {
 
 /** A period that is short enough only helps if it's the real one, and if its resyncs arrive. */
 function judgeTimelyPeriod({ measurement, values, inputs }: Situation): Judgement {
-  if (inputs.syncPeriodSeconds?.source === "workqueue_adds_total")
+  if (inputs.syncPeriodSeconds?.origin === "inferred")
     return notChecked("The sync period is only inferred. Set --sync-period.");
   // Without the number of objects, a predicate that drops the resyncs would go unnoticed.
   const isUnverified = measurement.load !== undefined && !values.objects;

@@ -15,10 +15,11 @@ export { type Limit, type Present, type Pressure, type ProcessUse, THROTTLED_SHA
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
+export { CHECK_TARGET, describeMissing, DROPPED_RESYNCS, type Missing } from "./missing.ts";
 export { MAX_LOAD, SHORTEST_SHARE } from "./model.ts";
 export { shownPeriods } from "./periods.ts";
 export { WEEK_SECONDS } from "./period.ts";
 export { recommend } from "./recommendation.ts";
 export { type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
-export { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
+export { assess, type Situation } from "./situation.ts";
 export type { ChangeWork, CountedWork, Throughput, Work, WorkerIncrease } from "./work.ts";

@@ -1,8 +1,8 @@
-import { roundedDuration } from "../base/index.ts";
 import type { RecentWaits } from "./cache-limit.ts";
 import type { Faults } from "./faults.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
+import type { Missing } from "./missing.ts";
 import type { Workload } from "./model.ts";
 import type { CallCounter, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 import type { CountedWork, WorkerIncrease } from "./work.ts";
@@ -28,18 +28,15 @@ export interface Values extends Workload {
 }
 
 /**
- * Values with their source: "flag", "assumed", or what was measured.
- *
- * A source isn't just a label, because code here and in cli/tables matches on it. For example, a sync period whose
- * source starts with "workqueue_" was inferred from bursts, so it's presented as a guess. Search for a source, and for
- * its prefix, before you rename it.
+ * `exported`: the controller states or counts it. `inferred`: we derived it from other metrics, so it may be a wrong
+ * guess. `requeue-round`: objects that no resync has shown, inferred from one round of requeues.
  */
-export type Inputs = {
-  readonly [K in keyof Values]?: { readonly value: NonNullable<Values[K]>; readonly source: string };
-};
+export type Origin = "flag" | "assumed" | "exported" | "inferred" | "requeue-round";
 
-/** The source of objects that no resync has shown. */
-export const ROUND_OF_REQUEUES = "adds per requeue interval";
+/** Values with their origin. `source` says the same for people, usually as the name of a metric. */
+export type Inputs = {
+  readonly [K in keyof Values]?: { value: NonNullable<Values[K]>; origin: Origin; source: string };
+};
 
 /** The programs that are recognized by their metrics, because their queues are named after ordinary kinds such as `bucket`. */
 export type Program = "ack" | "azure-service-operator";
@@ -47,14 +44,8 @@ export type Program = "ack" | "azure-service-operator";
 /** The known facts about a controller. */
 export interface Measurement {
   readonly inputs: Inputs;
-  /**
-   * Why the inputs cannot be trusted, and what to do: one entry each. With any, the sync period isn't rated.
-   *
-   * The CLI parses these sentences. cli/tables/ranking.ts shows the first one up to its first period, colon or
-   * semicolon, so start with the name of what's missing. cli/tables/tune.ts tells users to set the flags that they
-   * mention, such as --objects, so don't mention one for another reason.
-   */
-  readonly missing: readonly string[];
+  /** Why the inputs cannot be trusted. With any entry, the sync period isn't rated. */
+  readonly missing: readonly Missing[];
   /** If several controllers have the name: label matchers that select one each. */
   readonly selectors?: readonly string[];
   /** The objects and the duration of their reconciles do not come from a resync. */
@@ -93,12 +84,14 @@ export interface Measurement {
   readonly notes?: readonly string[];
 }
 
+type SomeValues = { readonly [K in keyof Values]?: Values[K] | undefined };
+
 /** Leaves out values that are undefined, or the result of a division by zero. */
-export function inputsFrom(source: string, values: { readonly [K in keyof Values]?: Values[K] | undefined }): Inputs {
+export function inputsFrom(origin: Origin, values: SomeValues, source: string = origin): Inputs {
   const known = Object.entries(values).filter(([, value]) =>
     typeof value === "number" ? Number.isFinite(value) : value !== undefined,
   );
-  return Object.fromEntries(known.map(([name, value]) => [name, { value, source }]));
+  return Object.fromEntries(known.map(([name, value]) => [name, { value, origin, source }]));
 }
 
 export function valuesOf(inputs: Inputs): Partial<Values> {
@@ -118,17 +111,12 @@ const MIN_RECONCILES = 100;
 /** Returns what an observation lacks to be representative. */
 export function missingHistory(
   seconds: number,
-  reconciles: number,
+  count: number,
   periodSeconds = 0,
 ): Pick<Measurement, "missing" | "waitSeconds"> {
-  if (seconds < 2 * periodSeconds) {
-    const waitSeconds = 2 * periodSeconds - seconds;
-    const text = `Two sync periods of history (${roundedDuration(2 * periodSeconds)}). Only ${roundedDuration(seconds)} is available.`;
-    return { missing: [`${text} Try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
-  }
-  if (reconciles >= MIN_RECONCILES) return { missing: [] };
-  const text = `${MIN_RECONCILES} reconciles; there are ${reconciles}.`;
-  if (reconciles === 0) return { missing: [`${text} Try again after the controller has done some work.`] };
-  const waitSeconds = (seconds * (MIN_RECONCILES - reconciles)) / reconciles;
-  return { missing: [`${text} At this rate, try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
+  const of = 2 * periodSeconds;
+  if (seconds < of) return { missing: [{ reason: "two-periods", seconds, of }], waitSeconds: of - seconds };
+  if (count >= MIN_RECONCILES) return { missing: [] };
+  const waitSeconds = count > 0 ? (seconds * (MIN_RECONCILES - count)) / count : undefined;
+  return { missing: [{ reason: "reconciles", count, of: MIN_RECONCILES, seconds: waitSeconds ?? 0 }], waitSeconds };
 }

@@ -4,7 +4,7 @@
 // gets a line of Go. An entry assumes no rate limit and no period, because those change between releases. To add a
 // program, add its queue names to `KNOWN`, and the version that you checked to docs/reference/tune.md.
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
-import { type Inputs, inputsFrom, type Measurement, type Program, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
+import { type Inputs, inputsFrom, type Measurement, type Program, type Values } from "./inputs.ts";
 
 /** How users configure a controller. The functions return a line to paste, and are absent if there is no such setting. */
 export interface Settings {
@@ -262,9 +262,9 @@ export function settingsOf(controller: string, { inputs, kubernetesMinor, progra
   if (program) return PROGRAMS[program];
   // Operators also name their queues after built-in kinds, but kube-controller-manager does not use controller-runtime.
   const builtIn = BUILT_IN.get(controller) ?? OTHER_BUILT_IN.get(controller);
-  if (builtIn !== undefined && !workers?.source.startsWith("controller_runtime_"))
+  if (builtIn !== undefined && workers?.origin !== "exported")
     return controllerManager(controller, builtIn, kubernetesMinor);
-  const other = workers?.source.startsWith("workqueue_") ? CLIENT_GO : CONTROLLER_RUNTIME;
+  const other = workers?.origin === "inferred" ? CLIENT_GO : CONTROLLER_RUNTIME;
   return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? other;
 }
 
@@ -298,15 +298,16 @@ export function perObject(inputs: Inputs, { reconcilesTwice }: Settings): Inputs
   const { objects, changeSeconds, changesPerSecond: changes, requeueAfterSeconds: interval } = inputs;
   if (!reconcilesTwice || !objects || !changeSeconds || !changes || !interval) return inputs;
   // The Go package counts both reconciles under their own causes.
-  if (changes.source.startsWith("stalewatch_work_")) return inputs;
-  if ([inputs.reconcileSeconds, changeSeconds, changes].some((input) => input?.source === "flag")) return inputs;
+  if (changes.origin === "exported") return inputs;
+  if ([inputs.reconcileSeconds, changeSeconds, changes].some((input) => input?.origin === "flag")) return inputs;
+  const changesPerSecond = Math.max(0, changes.value - objects.value / interval.value);
   return {
     ...inputs,
     // Most reconciles between resyncs belong to requeues. Those of a resync do much less.
-    ...inputsFrom(`2 × ${changeSeconds.source}`, { reconcileSeconds: 2 * changeSeconds.value }),
-    ...(objects.source === ROUND_OF_REQUEUES
-      ? inputsFrom(`half of the ${ROUND_OF_REQUEUES}`, { objects: Math.ceil(objects.value / 2) })
-      : inputsFrom(changes.source, { changesPerSecond: Math.max(0, changes.value - objects.value / interval.value) })),
+    ...inputsFrom("inferred", { reconcileSeconds: 2 * changeSeconds.value }, `2 × ${changeSeconds.source}`),
+    ...(objects.origin === "requeue-round"
+      ? inputsFrom("inferred", { objects: Math.ceil(objects.value / 2) }, `half of the ${objects.source}`)
+      : inputsFrom("inferred", { changesPerSecond }, changes.source)),
   };
 }
 

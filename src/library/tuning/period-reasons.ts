@@ -4,7 +4,7 @@
 // event would be noticed. If none is (there's no `range`), they say how many workers or what rate limit it would take.
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { findWorkerLimit } from "./capacity.ts";
-import { ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
+import type { Values } from "./inputs.ts";
 import { limitReasons } from "./known-controllers.ts";
 import { percent } from "./limit.ts";
 import { baseLoad, demandAt, predict, shortestSafeRequeueSeconds, shortestSafeSeconds, withMargin } from "./model.ts";
@@ -151,14 +151,14 @@ function benefitReason(values: Values, period: number): string {
 
 /** What could change the rating of the period, and is not known. */
 export function periodGaps({ inputs, measurement, settings }: Situation): readonly string[] {
-  const isMeasured = Object.values(inputs).some(({ source }) => source !== "flag" && source !== "assumed");
+  const isMeasured = Object.values(inputs).some(({ origin }) => origin !== "flag" && origin !== "assumed");
   return [
     !isMeasured &&
       !inputs.requeueAfterSeconds &&
       "Whether the controller polls with RequeueAfter. If so, this answer leaves out that load: set --requeue-after.",
     measurement.isEstimate === true &&
       "The number of objects that a real resync enqueues (--objects). A predicate such as GenerationChangedPredicate may drop some or all of them.",
-    inputs.objects?.source === ROUND_OF_REQUEUES &&
+    inputs.objects?.origin === "requeue-round" &&
       "The number of objects (--objects). An object is counted twice here if reconciling it causes a write, because that triggers another reconcile.",
     !inputs.recoveredTriggers && settings.period !== undefined && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps &&

@@ -4,10 +4,9 @@
 // can never drain. That cost sets the shortest safe period. The longest one comes from how soon a missed change must be
 // repaired, and is at most a day. We keep today's period if it's in or near that range, and otherwise choose the
 // nearest usual value.
-import { roundedDuration } from "../base/index.ts";
 import type { Measurement, Values } from "./inputs.ts";
-import { percent } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
+import type { Missing } from "./missing.ts";
 import { type Behavior, predict, resyncWorkSeconds, shortestSafeSeconds } from "./model.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 
@@ -109,36 +108,23 @@ export function isTooShort({ today, seconds, range, safe, behavior }: RatedPerio
   return range !== undefined && today !== undefined && seconds > today && (today < safe || !behavior.drains);
 }
 
-/** Returns why the period can't be rated. The CLI parses these sentences: see `Measurement.missing`. */
-export function missingForPeriod(values: Partial<Values>, isFixed: boolean): readonly string[] {
+/** Returns why the period can't be rated. */
+export function missingForPeriod(values: Partial<Values>, isFixed: boolean): readonly Missing[] {
   const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
-  if (objects === 0)
-    return ["Some objects. With none, any period works. To plan ahead, set --objects to the number that you expect."];
-  const missing = [
-    objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
-    reconcileSeconds === undefined &&
-      "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
-    errorShare > MAX_ERROR_SHARE &&
-      `Reconciles that run normally. Overall, ${percent(errorShare)} fail. Fix the errors first. If they are already fixed, set --history to the time since then.`,
-    externalDrift === true &&
-      !isFixed &&
-      !repairWithinSeconds &&
-      !syncPeriodSeconds &&
-      "How long drift in the external system may last. Set --repair-within.",
-  ].filter((text) => text !== false);
+  if (objects === 0) return [{ reason: "any-objects" }];
+  const missing: Missing[] = [];
+  if (objects === undefined) missing.push({ reason: "objects" });
+  if (reconcileSeconds === undefined) missing.push({ reason: "reconcile-time" });
+  if (errorShare > MAX_ERROR_SHARE) missing.push({ reason: "fewer-errors", value: errorShare });
+  if (externalDrift && !isFixed && !repairWithinSeconds && !syncPeriodSeconds) missing.push({ reason: "drift-limit" });
   return missing.length > 0 || isFixed ? missing : findConflicts(values as Values);
 }
 
 /** Returns why no number of workers meets the requirements. */
-function findConflicts(values: Values): readonly string[] {
-  const longest = longestSeconds(values);
-  const limit = `the period must not exceed ${roundedDuration(longest)} (see --repair-within)`;
-  if (values.reconcileSeconds > longest)
-    return [`Faster reconciles. One takes ${roundedDuration(values.reconcileSeconds)}, but ${limit}.`];
-  const budget = budgetSeconds(values);
-  return budget > longest
-    ? [`A larger --call-budget. The current one requires a period of ${roundedDuration(budget)}, but ${limit}.`]
-    : [];
+function findConflicts(values: Values): readonly Missing[] {
+  const [of, budget] = [longestSeconds(values), budgetSeconds(values)];
+  if (values.reconcileSeconds > of) return [{ reason: "faster-reconciles", seconds: values.reconcileSeconds, of }];
+  return budget > of ? [{ reason: "budget", seconds: budget, of }] : [];
 }
 
 function longestSeconds(values: Values): number {

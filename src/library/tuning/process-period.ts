@@ -54,7 +54,7 @@ const JITTER = LONGEST_SHARE / 0.9;
 function maySharePeriod(one: Situation, other: Situation): boolean {
   const periods = [one, other].flatMap(({ inputs }) => inputs.syncPeriodSeconds ?? []);
   if (!one.settings.period || !other.settings.period) return false;
-  const tolerance = periods.some(({ source }) => source.startsWith("workqueue_")) ? JITTER : 1;
+  const tolerance = periods.some(({ origin }) => origin === "inferred") ? JITTER : 1;
   const seconds = periods.map(({ value }) => value);
   return Math.max(...seconds) <= tolerance * Math.min(...seconds);
 }

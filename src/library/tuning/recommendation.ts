@@ -10,6 +10,7 @@ import type { Measurement } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";
 import { notRuledOut, workerTimeOf } from "./limit.ts";
 import { withHeadroom } from "./load.ts";
+import { describeMissing, DROPPED_RESYNCS, flagsFor, type Missing } from "./missing.ts";
 import { baseLoad, demandAt, MAX_LOAD, mostObjects, resyncWorkSeconds, withMargin } from "./model.ts";
 import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
 import type { RatedPeriod } from "./period.ts";
@@ -17,7 +18,7 @@ import { choosePlan } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import { followsPeriod, isAboutWorkers, reasonsOf } from "./reasons.ts";
 import { adviseSettings, jitterFor } from "./settings.ts";
-import { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
+import { assess, type Situation } from "./situation.ts";
 import { decideState } from "./state.ts";
 import { askAgainSecondsOf, describeOwnLoad, verdictOf } from "./verdict.ts";
 
@@ -179,15 +180,14 @@ function listMissing(
   { obstacle, remedy }: Plan,
   decision: Recommendation["decision"],
   reasons: readonly string[],
-): Pick<Recommendation, "missing" | "waitSeconds"> {
-  if (decision !== "not-enough-data") return { missing: [], waitSeconds: null };
-  if (obstacle) return { missing: [`Normal reconciles. ${obstacle.evidence}`], waitSeconds: null };
-  if (remedy === "raise-limit") return { missing: reasons.slice(-1), waitSeconds: null };
-  const lacking =
-    missing.length > 0
-      ? missing
-      : ["Reconciles that run normally. The controller is still starting, or many reconciles are failing."];
-  return { missing: lacking, waitSeconds: rounded(measurement.waitSeconds) };
+): Pick<Recommendation, "missing" | "missingInputs" | "waitSeconds"> {
+  const none = { missing: [], missingInputs: [], waitSeconds: null };
+  if (decision !== "not-enough-data") return none;
+  if (obstacle) return { ...none, missing: [`Normal reconciles. ${obstacle.evidence}`] };
+  if (remedy === "raise-limit") return { ...none, missing: reasons.slice(-1) };
+  const lacking: readonly Missing[] = missing.length > 0 ? missing : [{ reason: "normal-work" }];
+  const missingInputs = lacking.map((one) => ({ ...one, flags: flagsFor(one) }));
+  return { missing: lacking.map(describeMissing), missingInputs, waitSeconds: rounded(measurement.waitSeconds) };
 }
 
 type MeasuredFields = "staleCaches" | "measuredDrainSeconds" | "load" | "work" | "starvedKeys";
@@ -243,7 +243,7 @@ function notesOn(situation: Situation): readonly string[] {
   const { measurement, inputs, period } = situation;
   const { pressure, load, slowestSeconds = 0 } = measurement;
   if (!pressure) return [];
-  const isPlanned = inputs.objects?.source === "flag" && period?.range !== undefined;
+  const isPlanned = inputs.objects?.origin === "flag" && period?.range !== undefined;
   const hangs = pressure.isOverloaded && Boolean(load?.hangingWorkers);
   return [
     isPlanned &&

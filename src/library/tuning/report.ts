@@ -2,6 +2,7 @@ import type { Inputs } from "./inputs.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Limit, WorkerTime } from "./limit.ts";
 import type { Load } from "./load.ts";
+import type { Missing } from "./missing.ts";
 import type { Work } from "./work.ts";
 
 /**
@@ -186,6 +187,8 @@ export interface Recommendation {
   readonly dropsResyncs: boolean;
   readonly inputs: Inputs;
   readonly missing: readonly string[];
+  /** What `missing` says about the inputs, for programs, with the flags that would supply each. */
+  readonly missingInputs: readonly (Missing & { readonly flags: readonly string[] })[];
   /** Until there is enough history, if that can be foreseen. */
   readonly waitSeconds: number | null;
   /** Measured with Prometheus, also without a recommendation. */

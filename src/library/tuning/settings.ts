@@ -50,8 +50,8 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
  * planning a controller, so there's no current period to get wrong.
  */
 export function isPeriodGuessed({ measurement, inputs }: Situation): boolean {
-  const source = inputs.syncPeriodSeconds?.source ?? "assumed";
-  return measurement.load !== undefined && (source === "assumed" || source.startsWith("workqueue_"));
+  const origin = inputs.syncPeriodSeconds?.origin ?? "assumed";
+  return measurement.load !== undefined && (origin === "assumed" || origin === "inferred");
 }
 
 function adviseInterval(situation: Situation, today: Periodic, recommendedSeconds: number): IntervalAdvice {
@@ -100,7 +100,7 @@ function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): 
     changes.push({ setting: "workers", name: null, from: workers, to, apply: settings.workers(to) });
   if (qps && settings.qps) {
     const from =
-      inputs.kubeApiQps?.source === "flag" ? inputs.kubeApiQps.value * (settings.clientFactors?.qps ?? 1) : null;
+      inputs.kubeApiQps?.origin === "flag" ? inputs.kubeApiQps.value * (settings.clientFactors?.qps ?? 1) : null;
     changes.push({
       setting: "client-rate-limit",
       name: null,
@@ -141,7 +141,7 @@ function codeChanges(situation: Situation, plan: Plan): readonly string[] | unde
 function guessInterval(situation: Situation, today: Periodic, recommended: number): readonly Guess[] {
   const { cause, name, seconds, isDerived } = today;
   if (cause === "resyncs") return guessPeriod(situation, recommended);
-  const isInferred = situation.inputs.requeueAfterSeconds?.source.startsWith("controller_runtime_") === true;
+  const isInferred = situation.inputs.requeueAfterSeconds?.origin === "inferred";
   if (!isDerived && !(name === null && isInferred)) return [];
   const to = exactDuration(recommended);
   const guess = isDerived
@@ -165,7 +165,7 @@ function guessPeriod(situation: Situation, recommended: number): readonly Guess[
     const text = `${guess} Set --sync-period to the current period to get the setting.`;
     guesses.push({ flag: "--sync-period", seconds, text });
   }
-  const isDriftKnown = inputs.repairWithinSeconds ?? settings.isInCluster ?? inputs.externalDrift?.source === "flag";
+  const isDriftKnown = inputs.repairWithinSeconds ?? settings.isInCluster ?? inputs.externalDrift?.origin === "flag";
   if (seconds && recommended > seconds && !isDriftKnown) {
     const text = `If resyncs repair drift in an external system, a period of ${to} would let it last that long. To get the setting, run tune with --repair-within and the longest time that you accept, or with --external-drift=false.`;
     guesses.push({ flag: "--repair-within", seconds: null, text });

@@ -3,6 +3,7 @@ import { budgetedCalls, type Inputs, inputsFrom, type Measurement, type Values, 
 import { perObject, type Settings, settingsOf, withClientLimit, withoutIgnored } from "./known-controllers.ts";
 import { largestOf, type Ledger, type LedgerEntry, buildLedger } from "./ledger.ts";
 import { withHeadroom } from "./load.ts";
+import type { Missing } from "./missing.ts";
 import { MAX_LOAD } from "./model.ts";
 import { missingForPeriod, type RatedPeriod, ratePeriod, WEEK_SECONDS } from "./period.ts";
 
@@ -20,7 +21,7 @@ export interface Situation {
   readonly largest: LedgerEntry | undefined;
   /** Undefined if something is `missing` to rate the sync period. */
   readonly period: RatedPeriod | undefined;
-  readonly missing: readonly string[];
+  readonly missing: readonly Missing[];
 }
 
 export function assess(controller: string, measurement: Measurement): Situation {
@@ -39,19 +40,16 @@ export function assess(controller: string, measurement: Measurement): Situation 
   // No period helps a controller that never sees a resync, so only the advice to keep it stands.
   const isMoot = measurement.dropsResyncs && (!rated?.range || rated.seconds !== rated.today);
   const period = isMoot ? undefined : rated;
-  const missing = isMoot ? [`Resyncs. ${DROPPED_RESYNCS}`] : lacking;
+  const missing = isMoot ? [{ reason: "dropped-resyncs" } as const] : lacking;
   const facts = { inputs, values, workers: values.workers ?? 1, toleratedLoad, ledger, largest: largestOf(ledger) };
   return { controller, measurement, settings, ...facts, period, missing };
 }
-
-export const DROPPED_RESYNCS =
-  "More than two sync periods have passed without a resync. A predicate such as GenerationChangedPredicate probably drops them, in which case the period has no effect on this controller. It then has to return RequeueAfter to recover from lost events or drift.";
 
 /** With a budget, the model's calls are the ones that count against it. Otherwise, they're those of the rate-limited client. */
 function measuredCalls(measurement: Measurement, values: Partial<Values>): Inputs {
   const { callBudgetPerSecond, kubeApiQps } = values;
   const counter = callBudgetPerSecond ? budgetedCalls(measurement, values) : kubeApiQps && measurement.calls?.apiServer;
-  return counter ? inputsFrom(counter.source, { callsPerReconcile: counter.perReconcile }) : {};
+  return counter ? inputsFrom("inferred", { callsPerReconcile: counter.perReconcile }, counter.source) : {};
 }
 
 /**

@@ -112,7 +112,7 @@ describe("a metric that ends before the others", () => {
 
   it.each(["workqueue_work_duration_seconds", "workqueue_depth"])("is missing if it is %s", async (metric) => {
     const { load, missing } = await measure(metric);
-    expect({ load, missing }).toEqual({ load: undefined, missing: [expect.stringContaining(metric)] });
+    expect({ load, missing }).toEqual({ load: undefined, missing: [{ reason: "metric", name: metric }] });
   });
 
   it("is continued by a native histogram", async () => {

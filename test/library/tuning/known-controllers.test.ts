@@ -4,7 +4,6 @@ import {
   inputsFrom,
   recommend,
   type Recommendation,
-  ROUND_OF_REQUEUES,
   type Values,
 } from "../../../src/library/tuning/index.ts";
 
@@ -30,11 +29,11 @@ test.each([
 
 test.each([
   ["job", "flag", /^--min-resync-period=10m /],
-  ["job", "workqueue_work_duration_seconds", /^--min-resync-period=10m /],
-  ["job", "controller_runtime_max_concurrent_reconciles", /^SyncPeriod: /],
-  ["orders", "workqueue_work_duration_seconds", /^# Set the resync period of its informers to 10m/],
-])("%s with workers from %s gets %s", (controller, source, line) => {
-  expect(advice(controller, RESYNCS, inputsFrom(source, { workers: 1 })).apply).toMatch(line);
+  ["job", "inferred", /^--min-resync-period=10m /],
+  ["job", "exported", /^SyncPeriod: /],
+  ["orders", "inferred", /^# Set the resync period of its informers to 10m/],
+])("%s with workers of the origin %s gets %s", (controller, origin, line) => {
+  expect(advice(controller, RESYNCS, inputsFrom(origin, { workers: 1 })).apply).toMatch(line);
 });
 
 test.each([
@@ -163,10 +162,10 @@ test("each refresh of external-secrets counts against its --client-qps", () => {
 });
 
 test.each([
-  [ROUND_OF_REQUEUES, { objects: 120, changesPerSecond: 0, reconcileSeconds: 0.08 }],
-  ["resyncs", { objects: 60, changesPerSecond: 2, reconcileSeconds: 0.001 }],
-])("the reconcile after a status write of external-secrets belongs to its refresh: %s", (source, values) => {
-  const measured = inputsFrom(source, { ...values, changeSeconds: 0.08, requeueAfterSeconds: 30 });
+  ["requeue-round", { objects: 120, changesPerSecond: 0, reconcileSeconds: 0.08 }],
+  ["inferred", { objects: 60, changesPerSecond: 2, reconcileSeconds: 0.001 }],
+])("the reconcile after a status write of external-secrets belongs to its refresh: %s", (origin, values) => {
+  const measured = inputsFrom(origin, { ...values, changeSeconds: 0.08, requeueAfterSeconds: 30 });
   const report = advice("externalsecret", { kubeApiQps: 50 }, measured);
   expect(report).toMatchObject({ inputs: { objects: { value: 60 } }, mostObjects: 131 });
   expect(report.reasons[1]).toContain("the shortest safe requeue interval is 14s");
