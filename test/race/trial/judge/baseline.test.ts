@@ -169,6 +169,19 @@ describe("the report of objects without a stable name", () => {
     expect(messagesOf(runs, facts)).toEqual([`created pods/*: ${text}`]);
   });
 
+  it("names no extra object for a name that recurs", () => {
+    expect(messagesOf([ONE, ONE], pods("a-1", "a-1"))).toEqual(["created pods/a-1: 2 instead of 1"]);
+    const runs = times(2, record({ facts: pods("a-1", "b") }));
+    expect(differenceOf(baselineOf(ONE, ONE).deviationsOf(runs[0], runs)[0]).message).toBe(
+      "created pods/b: 1 instead of 0",
+    );
+  });
+
+  it("counts a label for the whole type", () => {
+    const both = [labeled("a"), labeled("b")];
+    expect(compare(both, [labeled("a")]).map(differenceOf)).toMatchObject([{ expected: 2, actual: 1 }]);
+  });
+
   it("has these counts in its fields, and the name * in its title", () => {
     expect(compare(ONE, pods("a-1", "a-2")).map(differenceOf)).toMatchObject([
       { title: "created pods/*", name: "*", expected: 1, actual: 2 },
