@@ -45,6 +45,7 @@ const SLOWEST = [
   "long/delays/race",
   "long/delays/race-library",
   "long/delays/tune-limits",
+  "long/delays/tune-loop",
   "long/packages/demo",
   "long/packages/release-rehearsal",
   "long/packages/release-files",

@@ -31,7 +31,6 @@ import {
   MIN_BATCH,
   MIN_SCRAPES,
   OVERLOAD_SCRAPES,
-  presentSteps,
   quantile,
   type QueueScrape,
   type QueueStep,
@@ -64,7 +63,7 @@ export function measureHistory(
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
   if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS)
     return lacking({ reason: "active-replica", seconds: idleSeconds });
-  const all = instances.flatMap(splitIntoLives);
+  const all = instances.flatMap((one) => splitIntoLives(one));
   const pressure = measurePressure(all, known);
   const isOverloaded = pressure?.isOverloaded ?? false;
   const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
@@ -96,7 +95,6 @@ export function measureHistory(
     dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }, resyncs),
     workerIncrease: lastWorkerIncrease(all),
     cacheWaits: measureCacheWaits(processes),
-    recentWorkerChange: recentWorkerChange(all),
     notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }
@@ -134,15 +132,6 @@ function hasResyncs({ measurement, rhythm }: MeasuredHistory): boolean {
  */
 function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): MeasuredHistory {
   return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
-}
-
-/** Undefined unless there are too few scrapes since the worker count changed. */
-function recentWorkerChange(all: History["processes"]): Measurement["recentWorkerChange"] {
-  const processes = sinceWorkerChange(all);
-  const { interval } = scrapeCount({ processes: all });
-  const scrapesLeft = presentSteps(interval) + 1 - scrapeCount({ processes }).scrapes;
-  if (processes.length === all.length || scrapesLeft <= 0) return undefined;
-  return { secondsLeft: interval > 0 ? scrapesLeft * interval : undefined };
 }
 
 interface History {

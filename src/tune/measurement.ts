@@ -19,8 +19,10 @@ import { readFaults } from "./faults.ts";
 import { measureHistory } from "./history.ts";
 import { findAmbiguity, notesOnReplicas } from "./identity.ts";
 import { hangingWorkersOf, partsOfWork } from "./load.ts";
+import { findOutage, type Outage } from "./outage.ts";
 import { busiestLife, presentOf } from "./pressure.ts";
-import { around, type SeriesReader } from "./reader.ts";
+import type { SeriesReader } from "./reader.ts";
+import { measureRollout } from "./rollout.ts";
 import {
   absentMetric,
   LONGEST_RUNNING,
@@ -36,7 +38,7 @@ import {
   scrapesOf,
 } from "./series.ts";
 import { withStaleCaches } from "./stale-caches.ts";
-import { HOUR, MIN_SCRAPES, OVERLOAD_SCRAPES, presentSteps, type QueueScrape, splitIntoLives } from "./steps.ts";
+import { endOf, HOUR, MIN_SCRAPES, OVERLOAD_SCRAPES, presentSteps, type QueueScrape, splitIntoLives } from "./steps.ts";
 import { inputsOfWork, readWork } from "./work.ts";
 
 interface MeasurementScope {
@@ -64,15 +66,22 @@ export async function measureController(
 
   const cloud = await readCloudCalls(reader, recentPoints, scope.callsQuery);
   const recent = {
-    ...(await readProcess(reader, recentPoints)),
+    ...(await readProcess(reader, recentPoints, points)),
     ...(await readSkips(reader, recentPoints)),
-    ...(await readWaits(reader, recentPoints)),
+    ...(await readWaits(reader, points)),
     cloudCalls: cloud?.series ?? [],
   };
-  const replicas = new Map(series.adds.map((adds) => [adds, scrapesOf(adds, series, recent)]));
-  const lives = [...replicas.values()].flatMap(splitIntoLives);
+  const outages = new Map<string | undefined, Outage | undefined>();
+  const replicas = new Map(
+    series.adds.map((adds) => {
+      const scrapes = scrapesOf(adds, series, recent);
+      const [from, to] = outages.getOrInsert(adds.labels["instance"], findOutage(scrapes)) ?? [0, 0];
+      return [adds.labels["instance"], scrapes.filter(({ atSeconds }) => atSeconds <= from || atSeconds >= to)];
+    }),
+  );
+  const lives = [...replicas.values()].flatMap((scrapes) => splitIntoLives(scrapes));
   const life = busiestLife(lives);
-  const instance = instanceWith(life.at(-1), replicas);
+  const instance = [...replicas].find(([, scrapes]) => scrapes.some((one) => one === life.at(-1)))?.[0];
   const gauges = await readGauges(reader, instance);
   const estimate = await readEstimate(reader);
   const { work, ...recentWork } = await readRecentWork(reader, life, instance, gauges);
@@ -85,6 +94,8 @@ export async function measureController(
   const faults = await readFaults(reader, lives, recentPoints, endedSecondsAgo);
   const parts = partsOfWork(work);
   const longestRunning = reader.queueMetric(LONGEST_RUNNING);
+  const since = endOf(life) - OVERLOAD_SCRAPES * interval;
+  const lately = lives.flat().filter(({ atSeconds }) => atSeconds > since);
   // Drop inputs whose counter doesn't exist, because their 0 isn't a measurement.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
     Record<string, readonly PromSeries[]>
@@ -96,9 +107,8 @@ export async function measureController(
     faults,
     isReconciling: Boolean(life.at(-1)?.longestRunning),
     loopingObjects: await reader.gauge(reader.controllerMetric("stalewatch_write_loop_objects")),
-    slowestSeconds: await reader.gauge(
-      around(longestRunning, (promql) => `max_over_time(${promql}[${OVERLOAD_SCRAPES * interval}s])`),
-    ),
+    slowestSeconds: Math.max(0, ...lately.map(({ longestRunning: age = 0 }) => age)),
+    rollout: await measureRollout(reader, replicas, life.at(-1), valuesOf(known)),
     exportedObjects: actual.objects,
     inputs: { ...Object.fromEntries(inputs), ...known },
     cacheWaits: await withStaleCaches(measured.cacheWaits, reader),
@@ -122,6 +132,7 @@ export async function measureController(
     kubernetesMinor: await readKubernetesMinor(reader),
     notes: [
       ...notesOn(endedSecondsAgo, exported, given),
+      ...noteOutage(outages.get(instance), endOf(life)),
       ...notesOnReplicas(reader.replicas),
       ...shortHistory(points, interval),
       ...(measured.notes ?? []),
@@ -169,13 +180,6 @@ async function readRecentWork(
   };
 }
 
-function instanceWith(
-  scrape: QueueScrape | undefined,
-  replicas: ReadonlyMap<PromSeries, readonly QueueScrape[]>,
-): string | undefined {
-  return [...replicas].find(([, scrapes]) => scrape && scrapes.includes(scrape))?.[0].labels["instance"];
-}
-
 /** Adds the CPU limits. If a library counts the causes, we also needn't wait to see whether bursts are resyncs. */
 async function completePressure(
   reader: SeriesReader,
@@ -190,6 +194,13 @@ async function completePressure(
     pressure: { ...withCpu(pressure), awaitsResyncs: pressure.awaitsResyncs && !isCounted },
     wait: wait?.worst ? { ...wait, worst: { ...wait.worst, pressure: withCpu(wait.worst.pressure) } } : wait,
   };
+}
+
+function noteOutage([from, to]: Outage = [0, -Infinity], now: number): readonly string[] {
+  if (now - to > HOUR) return [];
+  return [
+    `For ${roundedDuration(to - from)}, a reconcile was blocked or most reconciles failed. That ended ${roundedDuration(now - to)} ago, and doesn't count as load.`,
+  ];
 }
 
 /** Waiting doesn't help if --history itself is too short. */

@@ -131,7 +131,7 @@ function followsFirstList(
 /**
  * Allows 15% plus one scrape interval, because informers jitter their period by 10%, and scrapes add their own error.
  */
-function isCloseTo(seen: number | undefined, expected: number | undefined, interval: number): boolean {
+export function isCloseTo(seen: number | undefined, expected: number | undefined, interval: number): boolean {
   return seen !== undefined && expected !== undefined && Math.abs(seen - expected) <= 0.15 * expected + interval;
 }
 

@@ -64,6 +64,30 @@ export function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
   return readInput(reader, "objects", ESTIMATED_RECONCILES);
 }
 
+export interface ExportedSettings {
+  readonly period: number | undefined;
+  readonly isPeriodExported: boolean;
+  readonly objects: number | undefined;
+  /** The lengths of the requeue intervals, by name. */
+  readonly intervals: ReadonlyMap<string, number>;
+}
+
+/** Reads what a library exported about the replica `instance` at some time. */
+export async function readSettings(
+  reader: SeriesReader,
+  instance?: string,
+  atSeconds?: number,
+): Promise<ExportedSettings> {
+  const read = async (metric: string): Promise<ReadonlyMap<string, number>> => {
+    const all = await reader.instant(reader.controllerMetric(metric), atSeconds);
+    const own = all.filter(({ labels }) => labels["instance"] === instance);
+    return new Map(own.map(({ labels, samples }) => [labels["interval"] ?? "", samples[0]?.[1] ?? 0]));
+  };
+  const period = (await read(syncPeriod.name)).get("");
+  const objects = (await read(resyncObjects.name)).get("") ?? (await read(ESTIMATED_OBJECTS)).get("");
+  return { period, isPeriodExported: period !== undefined, objects, intervals: await read("requeue_interval_seconds") };
+}
+
 type QueueSeries = Readonly<Record<Exclude<keyof QueueScrape, "atSeconds" | RecentColumn>, readonly PromSeries[]>>;
 export type RecentSeries = Readonly<Partial<Record<RecentColumn, readonly PromSeries[]>>>;
 
@@ -81,18 +105,19 @@ async function histogramPart(
   return stored.length > 0 ? await history(around(select(metric), (promql) => `histogram_${part}(${promql})`)) : [];
 }
 
-export async function readProcess(reader: SeriesReader, points: number): Promise<RecentSeries> {
+/** Only the calls are read for `allPoints`, because we compare them across a rollout. */
+export async function readProcess(reader: SeriesReader, points: number, allPoints: number): Promise<RecentSeries> {
   const history: HistoryQuery = (selection) => reader.history(selection, points);
   const part = (metric: string, which: "sum" | "count" = "sum"): Promise<readonly PromSeries[]> =>
     histogramPart(history, (name) => reader.processMetric(name), metric, which);
-  const requests = (matcher = ""): Promise<readonly PromSeries[]> =>
+  const requests = (matcher: string): Promise<readonly PromSeries[]> =>
     history(reader.processMetric("rest_client_requests_total", matcher));
   return {
     processWorkSeconds: await part("workqueue_work_duration_seconds"),
     processReconciles: await part("workqueue_work_duration_seconds", "count"),
     limiterSeconds: await part("rest_client_rate_limiter_duration_seconds"),
     requestSeconds: await part("rest_client_request_duration_seconds"),
-    requests: await requests(),
+    requests: await reader.history(reader.processMetric("rest_client_requests_total"), allPoints),
     writes: await requests('method=~"POST|PUT|PATCH"'),
     rejections: await requests('code="429"'),
     conflicts: await requests('code="409"'),

@@ -91,15 +91,15 @@ export function lastHour(steps: readonly QueueStep[]): readonly QueueStep[] {
 /** The fewest keys that count as a resync or a backlog. Fewer look like ordinary changes. */
 export const MIN_BATCH = 10;
 
-/** Splits the scrapes at each restart, and where scrapes are missing. */
-export function splitIntoLives(scrapes: readonly QueueScrape[]): readonly (readonly QueueScrape[])[] {
+/** Splits the scrapes at each restart, and at each gap of at least `maxGap` scrape intervals. */
+export function splitIntoLives(scrapes: readonly QueueScrape[], maxGap = 1.5): readonly (readonly QueueScrape[])[] {
   const interval = quantile(gapsOf(scrapes), 0);
   const lives: QueueScrape[][] = [];
   for (const [at, scrape] of scrapes.entries()) {
     const before = scrapes[at - 1];
     const continues =
       before &&
-      scrape.atSeconds - before.atSeconds < 1.5 * interval &&
+      scrape.atSeconds - before.atSeconds < maxGap * interval &&
       !haveOtherWorkers(before, scrape) &&
       counters.every((name) => scrape[name] >= before[name]);
     if (continues) lives.at(-1)?.push(scrape);

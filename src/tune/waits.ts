@@ -66,6 +66,16 @@ export function measureWait(
   };
 }
 
+/**
+ * Returns the mean wait of a change. Without a library, each step counts the same, because changes arrive all the time,
+ * whereas most keys arrive in resyncs.
+ */
+export function usualWait(steps: readonly QueueStep[], known: Partial<Values>): number | undefined {
+  if (steps.some(({ changeWaits }) => changeWaits)) return meanWait(steps.flatMap(changeWait));
+  const waits = steps.flatMap((step, at) => keyWait(step, steps[at - 1], known));
+  return waits.length > 0 ? waits.reduce((sum, { seconds }) => sum + seconds, 0) / steps.length : undefined;
+}
+
 function meanWait(waits: readonly StepWait[]): number | undefined {
   const count = waits.reduce((sum, one) => sum + one.count, 0);
   return count > 0 ? waits.reduce((sum, one) => sum + one.seconds * one.count, 0) / count : undefined;

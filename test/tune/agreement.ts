@@ -13,7 +13,7 @@ export function expectAgreement(advice: Recommendation): void {
   if (ofWorkers) expect(ofWorkers, text).toMatchObject({ from: inputs.workers?.value, to: workers });
   if (remedy === "add-workers") expect(apply === null, text).toBe(advice.conditionalChanges.length > 0);
   for (const change of advice.conditionalChanges) expect(text).not.toContain(change.apply.split("  ")[0]);
-  if (remedy === "remove-workers") expect(workers, text).toBeLessThan(inputs.workers?.value ?? 0);
+  if (remedy === "go-back") expect([advice.comparison?.result, changes.length > 0], text).toEqual(["worse", true]);
   if (remedy === "lengthen-interval") expect(changes.length + guesses.length, text).toBeGreaterThan(0);
   if (remedy === null || decision === "keep") expect(apply, text).toBeNull();
   for (const change of changes) {

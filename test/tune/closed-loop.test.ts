@@ -1,5 +1,6 @@
 // Follows the advice of `tune` for random controllers, and measures again.
 import { expect, test } from "vitest";
+import { renderRecommendation } from "../../src/cli/tables/tune.ts";
 import { parseDuration, seededRandom } from "../../src/library/base/index.ts";
 import { trials } from "../trials.ts";
 import { expectAgreement } from "./agreement.ts";
@@ -67,6 +68,7 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
       `${settingsOf(setup).join()} busy ${state.busy.toFixed(2)}: ${advice.limit} ${advice.reasons[0] ?? advice.missing[0]}`,
     );
     expectAgreement(advice);
+    expect(advice.comparison?.result, story.join("\n")).not.toBe("worse");
     if (advice.limit === "external") expect(setup.limit, story.join("\n")).toBeDefined();
     const before = settingsOf(setup);
     setup = followed(setup, advice);
@@ -75,6 +77,92 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
   }
   expect(state.drains, story.join("\n")).toBe(true);
 });
+
+/** What a user might do instead of following the advice. The first three are meant to do harm. */
+const EDITS = {
+  "fewer workers": (setup) => ({ ...setup, workers: Math.ceil(setup.workers / 4) }),
+  "a shorter period or interval": (setup) =>
+    setup.intervals.Drift ? { ...setup, intervals: { Drift: setup.intervals.Drift / 4 } } : { ...setup, period: 120 },
+  "workers that contend": (setup) => ({ ...setup, workers: 4 * setup.workers, contendsFrom: setup.workers }),
+  nothing: (setup) => setup,
+};
+
+const SHIFTS = {
+  "fewer changes": (setup) => ({ ...setup, changesPerSecond: setup.changesPerSecond / 4 }),
+  "more changes": (setup) => ({ ...setup, changesPerSecond: setup.changesPerSecond * 3 }),
+  "fewer objects": (setup) => ({ ...setup, objects: setup.objects.slice(0, setup.objects.length / 4) }),
+  "more objects": (setup) => ({ ...setup, objects: [...setup.objects, ...setup.objects] }),
+};
+
+/** Returns the verdicts that fit what the edit does under an unchanged load. A small effect may go unnoticed. */
+function fittingVerdicts(before, after, seed) {
+  const [was, is] = [before, after].map((setup) => {
+    const state = new SimulatedController(seededRandom(seed)).run(setup, 70);
+    return { ...state, work: state.busy * setup.workers };
+  });
+  const beats = (a, b, factor) =>
+    (a.drains && !b.drains && b.busy - a.busy > factor / 10) ||
+    b.steadyWait > factor * a.steadyWait + factor ||
+    (a.drains && b.drains && b.work > (factor / 2) * a.work + 0.1 * before.workers);
+  if (beats(is, was, 3)) return ["better"];
+  if (beats(was, is, 3)) return ["worse"];
+  const isLighter = is.busy < 0.9 * was.busy || is.steadyWait < 0.8 * was.steadyWait;
+  const isHeavier = is.work > 1.1 * was.work || is.busy > 1.1 * was.busy || is.steadyWait > 1.2 * was.steadyWait;
+  return ["same", ...(isLighter ? ["better"] : []), ...(isHeavier ? ["worse"] : [])];
+}
+
+const stories = (verdicts) => verdicts.map(({ story }) => story);
+
+/** Makes one edit, asks again as soon as `tune` says that it will know, and returns what it said. */
+async function judgeEdit(seed) {
+  const random = seededRandom(3_000 + seed);
+  const pick = (...values) => values[Math.floor(random() * values.length)];
+  const before = {
+    objects: objectsOf(pick(60, 200, 400), pick(0.3, 1, 2), "Drift"),
+    intervals: { Drift: pick(0, 0, 120, 300) },
+    workers: pick(1, 2, 4, 8),
+    period: pick(300, 600, 36_000),
+    changesPerSecond: pick(0.1, 0.4, 1),
+    hasPriorities: pick(true, false),
+    hasPackage: pick(true, false),
+    countsCalls: true,
+  };
+  const controller = new SimulatedController(random);
+  controller.run(before, 70);
+  const advised = followed(before, await adviceFor(controller, before));
+  const edit = advised && random() < 0.6 ? "the advice" : pick(...Object.keys(EDITS));
+  const after = edit === "the advice" ? advised : EDITS[edit](before);
+  const shift = random() < 0.4 ? pick(...Object.keys(SHIFTS)) : undefined;
+  const restartedAt = controller.scrapes.length;
+  controller.run(shift ? SHIFTS[shift](after) : after, 160);
+  const later = controller.scrapes.splice(restartedAt + 4);
+  let advice = await controller.tune(NO_DRIFT);
+  while (advice.comparison.result === "too-early" && later.length > 0) {
+    controller.scrapes.push(...later.splice(0, Math.ceil(advice.comparison.secondsLeft / 30)));
+    advice = await controller.tune(NO_DRIFT);
+  }
+  expect(renderRecommendation(advice)).not.toMatch(/NaN|undefined|Infinity|null/);
+  const { result } = advice.comparison;
+  const fitting = fittingVerdicts(before, after, seed);
+  const setup = { ...before, objects: [before.objects.length, before.objects[0].seconds] };
+  return {
+    isRight: fitting.includes(result) || (shift !== undefined && result === "unclear"),
+    praisesHarm: result === "better" && fitting.includes("worse") && !fitting.includes("better"),
+    story: `${seed}: ${edit}, ${shift}, fits ${fitting.join()}: ${JSON.stringify([setup, settingsOf(after), advice.comparison])}`,
+  };
+}
+
+test(
+  "asked again after an edit, tune is right 95% of the time, and never praises a harmful one",
+  { timeout: 3_600_000 },
+  async () => {
+    const verdicts = [];
+    for (const seed of SEEDS) verdicts.push(await judgeEdit(seed));
+    const wrong = verdicts.filter(({ isRight }) => !isRight);
+    expect(stories(verdicts.filter(({ praisesHarm }) => praisesHarm))).toEqual([]);
+    expect(wrong.length, stories(wrong).join("\n")).toBeLessThanOrEqual(0.05 * verdicts.length);
+  },
+);
 
 /** Bursts, call budgets, dropped resyncs, and workers that get in each other's way. */
 function demandingSetup(random, hasPackage) {

@@ -164,7 +164,7 @@ describe("longer intervals", () => {
   });
 
   it.each([
-    [1_800, [1_800, 3_600]],
+    [1_800, [1_800, 7_200]],
     [200, []],
   ])("leave one repair within %i s", (repairWithinSeconds, expected) => {
     const { intervals } = planned({ syncPeriodSeconds: 600, requeueAfterSeconds: 300, repairWithinSeconds });

@@ -61,16 +61,17 @@ describe.each([true, false])("the wait (package: %s)", (hasPackage) => {
   });
 
   it.each([
-    [4, "remove-workers"],
+    [4, "go-back"],
     [undefined, null],
   ])("of short bursts, with workers that contend from %s on, gets the remedy %s", async (contendsFrom, remedy) => {
     const bursts = { ...PUSHES, objects: objectsOf(40, 4), contendsFrom, hasPackage };
-    expect(await ask([4, 9].map((workers) => ({ ...bursts, workers })))).toMatchObject({ remedy });
+    const advice = await ask([4, 9].map((workers) => ({ ...bursts, workers })));
+    expect(advice, JSON.stringify(advice.comparison)).toMatchObject({ remedy });
   });
 
   it("that more workers have made worse goes back to the earlier number, and stays there", async () => {
     const [few, more] = [4, 12].map((workers) => ({ intervals: { Poll: 20 }, contendsFrom: 4, workers, hasPackage }));
-    expect(await ask([few, more])).toMatchObject({ decision: "remove-workers", changes: [{ from: 12, to: 4 }] });
+    expect(await ask([few, more])).toMatchObject({ decision: "go-back", changes: [{ from: 12, to: 4 }] });
     expect(await ask([few, more, few])).toMatchObject({ limit: "external", workers: null });
   });
 });

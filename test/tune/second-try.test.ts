@@ -88,14 +88,14 @@ describe("after a change of the workers", () => {
   it("says when to ask again even if no reconcile has finished yet", async () => {
     const slow = { objects: objectsOf(10, 100), intervals: {} };
     const advice = await after([1, 70, slow], [4, 1, slow]);
-    expect(advice.notes).toContainEqual(expect.stringContaining("ask again in"));
+    expect(renderRecommendation(advice)).toMatch(/too early to tell[^]*Ask\sagain\sin/);
   });
 
   it("takes no advice from the old process at the first scrape of the new one", async () => {
     expect(await after([1, 30], [9, 0.5])).toMatchObject({
       apply: null,
       limit: null,
-      notes: [expect.stringContaining("ask again in")],
+      missing: [expect.stringContaining("Try again")],
     });
   });
 

@@ -17,6 +17,8 @@ const NOISE = "origin=event group= resource=configmaps";
  * At each of the minutes in `pushes`, all objects change. Beyond `contendsFrom` running reconciles, each further one slows all of them down.
  * With `cloudCalls`, each reconcile makes that many calls, which the counter of ACK counts if the process `isAck`, and cloud_calls_total otherwise.
  * If it `neverSyncs`, no worker starts. From the minute `deadlocksAt` on, no reconcile ends. If it `crashes`, it keeps its address across restarts.
+ * Between the two minutes in `blocked`, reconciles don't end, and between those in `failing`, they all fail.
+ * Until the minute `slowUntil`, they take five times as long.
  * With `countsCalls`, each reconcile counts as one call to the API server, and the process exports its CPU time.
  */
 class Process {
@@ -104,20 +106,24 @@ class Process {
     });
     this.running += 1;
     this.nextCall = Math.max(this.now, this.nextCall + 1 / (this.setup.limit ?? Infinity));
+    const slowness = this.now < 60 * this.setup.slowUntil ? 5 : 1;
     const contention = Math.max(1, this.running / (this.setup.contendsFrom ?? Infinity)) ** 1.6;
     if (this.setup.cloudCalls)
       this.count(this.setup.isAck ? "ack_outbound_api_requests_total" : "cloud_calls_total", this.setup.cloudCalls);
-    const seconds = this.nextCall - this.now + contention * object.seconds * (0.8 + 0.4 * this.random());
+    const usualSeconds =
+      this.nextCall - this.now + contention * slowness * object.seconds * (0.8 + 0.4 * this.random());
     const wait = this.now - since;
     this.observe("workqueue_queue_duration_seconds", wait);
     if (this.now >= 60 * this.setup.deadlocksAt) return;
+    const [blocksFrom, blocksUntil] = (this.setup.blocked ?? []).map((minute) => 60 * minute);
+    const seconds = usualSeconds + (this.now >= blocksFrom ? Math.max(0, blocksUntil - this.now) : 0);
     this.after(seconds, () => {
       const labels = `cause=${cause} interval=${cause === "requeue" ? interval : ""}`;
       this.count(`stalewatch_work_reconciles_total ${labels}`);
       this.count(`stalewatch_work_seconds_total ${labels}`, seconds);
       this.count(`stalewatch_work_wait_seconds_total ${labels}`, wait);
       this.observe("workqueue_work_duration_seconds", seconds);
-      if (object.fails) this.count("controller_runtime_reconcile_errors_total");
+      if (this.fails(object)) this.count("controller_runtime_reconcile_errors_total");
       if (this.setup.countsCalls) this.count("rest_client_requests_total");
       if (origin) this.count(`stalewatch_change_reconciles_total ${origin}`);
       if (origin) this.count(`stalewatch_change_seconds_total ${origin}`, seconds);
@@ -129,6 +135,10 @@ class Process {
       if (object.loops) this.write(object);
       this.end(Object.assign(object, { isRunning: false, took: seconds }));
     });
+  }
+
+  fails(object) {
+    return object.fails || this.setup.failing?.filter((minute) => 60 * minute < this.now).length === 1;
   }
 
   write(object) {
@@ -189,6 +199,12 @@ class Process {
       controller_runtime_active_workers: this.running,
       controller_runtime_max_concurrent_reconciles: this.setup.workers,
       stalewatch_sync_period_seconds: this.setup.period,
+      ...Object.fromEntries(
+        Object.entries(this.setup.intervals).map(([name, length]) => [
+          `requeue_interval_seconds interval=${name}`,
+          length,
+        ]),
+      ),
       stalewatch_sync_period_estimated_objects: reconciled.length,
       stalewatch_sync_period_estimated_reconcile_seconds:
         reconciled.reduce((sum, { took }) => sum + took, 0) / reconciled.length,
@@ -226,7 +242,9 @@ export class SimulatedController {
     const changeWait = process.changeWaits.reduce((sum, wait) => sum + wait, 0) / process.changeWaits.length;
     const calls = (half.at(-1).cloud_calls_total - half[0].cloud_calls_total) / (minutes * SCRAPE_SECONDS);
     const worstWait = process.changeWaits.slice(process.changeWaitsOfStart).reduce((a, b) => Math.max(a, b), 0);
-    return { busy, drains, useless: process.useless / (minutes * 60), changeWait, worstWait, calls };
+    const steadyWaits = process.changeWaits.slice(process.changeWaitsOfStart);
+    const steadyWait = steadyWaits.reduce((sum, wait) => sum + wait, 0) / steadyWaits.length;
+    return { busy, drains, steadyWait, useless: process.useless / (minutes * 60), changeWait, worstWait, calls };
   }
 
   /** Prometheus lacks the metrics that match `dropped`. */
@@ -245,6 +263,7 @@ export class SimulatedController {
       return index < 0 ? [] : [{ labels: {}, samples: [[at, index * SCRAPE_SECONDS]] }];
     if (promql.startsWith("ALERTS")) return this.alerts.map((labels) => ({ labels, samples: [[at, 1]] }));
     const names = /^(\w+)\{[^}]*\}\[\d+s:/.exec(promql)?.[1];
+    if (/^requeue_interval_seconds.*\}$/.test(promql)) return intervalsIn(scrape, at);
     if (names) {
       const pattern = new RegExp(`^(${names})( |$)`);
       return Object.keys(scrape)
@@ -262,6 +281,12 @@ export class SimulatedController {
       return [{ labels: {}, samples: [[at, Math.max(...history.slice(-20).map(([, value]) => value))]] }];
     return [{ labels: {}, samples: promql.endsWith("]") ? history : [history[index]] }];
   }
+}
+
+function intervalsIn(scrape, at) {
+  return Object.entries(scrape)
+    .filter(([key]) => key.startsWith("requeue_interval_seconds"))
+    .map(([key, length]) => ({ labels: { interval: key.split("=")[1] }, samples: [[at, length]] }));
 }
 
 function seriesIn(promql) {

@@ -179,7 +179,8 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
 
 /** Reassesses a controller's own inputs with the flags on top. --objects plus --reconcile-time clears its `missing`. */
 function withGiven(advice: Recommendation, given: Inputs): Situation {
-  const { controller, inputs, missingInputs: missing = [], waitSeconds } = advice;
+  const { controller, inputs, waitSeconds } = advice;
+  const missing = (advice as Partial<Recommendation>).missingInputs ?? [];
   const lacking =
     given.objects && given.reconcileSeconds ? { missing: [] } : { missing, waitSeconds: waitSeconds ?? undefined };
   return assess(controller, { inputs: { ...inputs, ...given }, ...lacking });

@@ -63,7 +63,9 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     "Before you change anything, add the name of a controller to see its verdict and where its time goes.",
   );
   const settings = controllers.flatMap((one) =>
-    one.limit && one.apply ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)] : [],
+    (one.limit ?? one.decision === "go-back") && one.apply
+      ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)]
+      : [],
   );
   const caveats = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
   const checks = all.flatMap((one) =>
@@ -187,7 +189,7 @@ function describeRemedy(ranked: RankedController): string | undefined {
   const { decision, limit, staleCaches } = ranked;
   if (ranked.conditionalChanges.length > 0) return "check for a hot loop first";
   if (decision === "lengthen-interval") return describeIntervals(ranked);
-  if (decision === "remove-workers") return `workers: ${ranked.inputs.workers?.value} -> ${ranked.workers}`;
+  if (decision === "go-back") return "go back: the last rollout made things worse";
   if (staleCaches.length > 0) return `check the cache of ${staleCaches.join(", ")}: stalewatch lag`;
   return limit ? REMEDIES[limit] : undefined;
 }

@@ -24,6 +24,7 @@ import {
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable, titled } from "../output.ts";
+import { describeChange, describeComparison, renderSides } from "./comparison.ts";
 import { describeLoad, describeWorkerTime, LIMITS } from "./load.ts";
 import { describeOutcomes } from "./outcomes.ts";
 import { describeIntervals, describeWait, renderLedger } from "./work.ts";
@@ -43,6 +44,7 @@ export function renderRecommendation(advice: Recommendation, showsDetails = fals
   return [
     wrapped(`${verdict} ${wait}`.trim()),
     bullets(describeOutcomes(advice)),
+    ...renderComparison(advice),
     renderLedger(advice),
     bulleted("Check first", advice.checkFirst),
     renderSettings(advice),
@@ -55,6 +57,10 @@ export function renderRecommendation(advice: Recommendation, showsDetails = fals
   ]
     .filter(Boolean)
     .join("\n");
+}
+
+function renderComparison({ comparison }: Recommendation): readonly string[] {
+  return comparison ? [wrapped(describeComparison(comparison)), renderSides(comparison)] : [];
 }
 
 /** The second conclusion, which must not read as a verdict about the load. */
@@ -87,7 +93,7 @@ function describePeriodChange(advice: Recommendation, today: number, recommended
 function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missingInputs }: Recommendation): string {
   if (changes.some(({ setting }) => setting === "sync-period") && decision === "lengthen-interval")
     return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
-  if (limit !== null) return "The sync period can be evaluated once this is fixed.";
+  if (limit !== null || decision === "go-back") return "The sync period can be evaluated once this is fixed.";
   const separate = "Whether the sync period is right is a separate question.";
   if (waitSeconds !== null) return `${separate} It can be evaluated in ${roundedDuration(waitSeconds)}.`;
   const flags = new Set(missingInputs.flatMap((one) => one.flags));
@@ -171,18 +177,6 @@ function renderSettings(advice: Recommendation): string {
   return [setting, alternative].filter(Boolean).join("\n");
 }
 
-function describeChange({ setting, name, from, to }: SettingChange): string {
-  const subject = {
-    workers: "the number of workers",
-    "sync-period": "the sync period",
-    "requeue-interval": `the ${name ?? "requeue"} interval`,
-    "client-rate-limit": "the client's rate limit",
-  }[setting];
-  const isCount = setting === "workers" || setting === "client-rate-limit";
-  const format = (value: number): string => (isCount ? String(value) : value === 0 ? "off" : exactDuration(value));
-  return `${subject}${from === null ? "" : ` from ${format(from)}`} to ${format(to)}`;
-}
-
 function renderGuesses({ guesses }: Recommendation): string {
   return bulleted(
     "Only a guess",
@@ -193,8 +187,7 @@ function renderGuesses({ guesses }: Recommendation): string {
 /** The headline when no period is recommended, so the advice is about workers or another limit. */
 function capacityHeadline(advice: Recommendation): string {
   const { decision, limit, workers, inputs, shortestSafeSeconds, load } = advice;
-  if (decision === "remove-workers")
-    return `Workers: ${inputs.workers?.value} -> ${workers}    (more workers made it slower)`;
+  if (decision === "go-back") return "Go back to the earlier settings    (the last rollout made things worse)";
   if (decision !== "add-workers" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
   const before = inputs.workers?.value;
   if (load && !load.isBacklogged && shortestSafeSeconds === null && workers !== before)

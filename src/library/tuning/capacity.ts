@@ -39,7 +39,11 @@ export function planCapacity(situation: Situation, need: Need | undefined = esti
 /** A period that is rated already takes the budget into account, so a longer one is the remedy for the calls that are measured. */
 function exceedsBudget(situation: Situation): boolean {
   const { period, values, measurement } = situation;
-  const advised = estimateDemand(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
+  // If the period is unknown, the calls that we report have no resyncs either.
+  const advised = estimateDemand(
+    situation,
+    values.syncPeriodSeconds && period?.range ? period.seconds : values.syncPeriodSeconds,
+  );
   if (advised && callsOf(advised.periodic, values) > (values.callBudgetPerSecond ?? Infinity)) return true;
   const getsLonger = period?.range !== undefined && period.seconds > (period.today ?? Infinity);
   return measurement.load !== undefined && !getsLonger && findOverspending(situation) === "average";

@@ -4,11 +4,12 @@
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { isOf, sumOf } from "./ledger.ts";
 import { amount } from "./limit.ts";
-import { RESTFUL_SECONDS } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
 import { findMissedWait } from "./wait.ts";
 
+/** The shortest interval that counts as polling rather than as a retry without backoff. */
+export const RESTFUL_SECONDS = 10;
 /** Below this many reconciles per second, the largest cause isn't worth questioning. */
 const NOTABLE_RATE = 1;
 /** Above this share of all reconciles, one watch triggers "nearly all" of the work. */
@@ -89,6 +90,7 @@ const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 export function findHiddenCause(situation: Situation, plan: Plan): "loop" | "noise" | undefined {
   const { measurement, largest } = situation;
   const { pressure } = measurement;
+  if (plan.mayLoop) return "loop";
   // These reconciles stand in for overdue requeues, but only an empty queue would show whether they stop.
   if (isOf(largest, "own writes")) return addsCapacity(plan) ? "loop" : undefined;
   // An entry only has a `name` if a library has attributed the work, and then its cause isn't hidden.
@@ -107,6 +109,21 @@ export function mayFeedLoop(situation: Situation, plan: Plan): boolean {
   return addsCapacity(plan) && findHiddenCause(situation, plan) === "loop";
 }
 
+/**
+ * Whether the workers are busy writing although no key waits. Real changes arrive at random, so they'd queue up at such
+ * a load, whereas a loop brings back one key per write.
+ */
+export function writesWithoutBacklog(situation: Situation, plan: Plan): boolean {
+  const { depth = Infinity, reconcilesPerSecond = 0, process } = situation.measurement.pressure ?? {};
+  const least = Math.max(MIN_LOOP_RATE, LOOP_WRITES_PER_RECONCILE * reconcilesPerSecond);
+  return (
+    plan.remedy === "add-workers" &&
+    depth < 1 &&
+    (process?.writesPerSecond ?? 0) >= least &&
+    mayFeedLoop(situation, plan)
+  );
+}
+
 function describeHiddenCause(situation: Situation, plan: Plan): string | false {
   const cause = findHiddenCause(situation, plan);
   if (!cause) return false;
@@ -117,7 +134,7 @@ function describeHiddenCause(situation: Situation, plan: Plan): string | false {
   const start = `Without ${lacking}, real changes look just like`;
   if (cause === "noise")
     return `${start} a noisy watch. To tell them apart, ${WATCH} for each watched type. If one changes far more often than it needs reconciling, filter that watch instead.`;
-  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH} for the type that it reconciles, and add "-o yaml --show-managed-fields" to see who writes. If it keeps updating objects that nobody edits, skip unchanged writes`;
+  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH} for the type that it reconciles and for each type that it writes, such as its Secrets, and add "-o yaml --show-managed-fields" to see who writes. If it keeps updating objects that nobody edits, skip unchanged writes`;
   return addsCapacity(plan)
     ? `${loop} instead, because more capacity would only write more.`
     : `Nearly every reconcile writes. ${loop}.`;

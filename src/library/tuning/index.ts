@@ -8,7 +8,8 @@ export type { Backlog, CallCounter, MeasuredCalls, MeasuredWait } from "./outcom
 export { asChange } from "./settings.ts";
 export { DEFAULT_MAX_WAIT_SECONDS } from "./wait.ts";
 export { cacheName, type RecentWaits } from "./cache-limit.ts";
-export { CACHE_ALERTS, type Faults, RESTART_ALERT } from "./faults.ts";
+export { CACHE_ALERTS, type Faults, RESTART_ALERT, STALL_SECONDS } from "./faults.ts";
+export type { ChangedSetting, Comparison, Rollout, Side } from "./comparison.ts";
 export * from "./inputs.ts";
 export type { LedgerEntry } from "./ledger.ts";
 export { type Limit, type Present, type Pressure, type ProcessUse, THROTTLED_SHARE, type WorkerTime } from "./limit.ts";

@@ -1,4 +1,5 @@
 import type { RecentWaits } from "./cache-limit.ts";
+import type { Rollout } from "./comparison.ts";
 import type { Faults } from "./faults.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
@@ -78,8 +79,7 @@ export interface Measurement {
   readonly cacheWaits?: RecentWaits | undefined;
   /** Such as 31, if the process is a program of Kubernetes 1.31. */
   readonly kubernetesMinor?: number | undefined;
-  /** Set until there are enough scrapes since the number of workers changed. */
-  readonly recentWorkerChange?: { readonly secondsLeft: number | undefined } | undefined;
+  readonly rollout?: Rollout | undefined;
   /** What the user must know about the inputs, such as a flag that the history contradicts. */
   readonly notes?: readonly string[];
 }

@@ -6,8 +6,8 @@ import { busyWorkersOf, type Demand, type Periodic, rateOf, workersFor } from ".
 import type { Measurement, Values } from "./inputs.ts";
 import type { Settings } from "./known-controllers.ts";
 import { sumOf } from "./ledger.ts";
-import { MAX_LOAD } from "./model.ts";
-import { DAY, repairLimitSeconds } from "./period.ts";
+import { MAX_LOAD, SHORTEST_SHARE } from "./model.ts";
+import { DAY, ratePeriod, repairLimitSeconds } from "./period.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 import type { Situation } from "./situation.ts";
 
@@ -24,6 +24,7 @@ export function planIntervals(
   situation: Situation,
   demand: Demand | undefined,
   workers: number,
+  margin: number = CALL_ERROR,
 ): IntervalPlan | undefined {
   const { measurement, values, settings } = situation;
   const { repairWithinSeconds = Infinity } = values;
@@ -32,20 +33,59 @@ export function planIntervals(
   const { workersLimitRate, changesPerSecond = 0 } = values;
   const longestOf = (one: Periodic): number => longestSeconds(one, values, settings);
   const limits: readonly (readonly [(one: Periodic) => number, number])[] = [
-    [(one) => callsOf([one], values), budgetForIntervals(situation, demand)],
+    [(one) => callsOf([one], values), budgetForIntervals(situation, demand, margin)],
     [rateOf, workersLimitRate ? MAX_LOAD * workers - changesPerSecond : Infinity],
     [rateOf, estimateCeiling(measurement)],
-    [workersFor, MAX_LOAD * workers - demand.otherWorkers],
+    [
+      (one) => workersFor(one) / (one.cause === "resyncs" ? SHORTEST_SHARE : 1),
+      MAX_LOAD * workers - demand.otherWorkers,
+    ],
   ];
   let periodic: readonly Periodic[] | undefined = demand.periodic;
-  for (const [costOf, available] of limits) periodic &&= lengthenUntilFits(periodic, costOf, available, longestOf);
+  const reserve = margin > 0 ? unknownResyncs(values) : [];
+  for (const [costOf, available] of limits)
+    periodic &&= lengthenUntilFits(periodic, costOf, available - sumOf(reserve, costOf), longestOf);
+  // --repair-within may leave no room for the margin.
+  if (!periodic && margin > 0) return planIntervals(situation, demand, workers, 0);
   if (!periodic || periodic === demand.periodic) return undefined;
+  periodic = withRatedPeriod(periodic, demand, situation, workers);
   const changes = periodic.flatMap((one, at) => {
     const today = demand.periodic[at];
     return today && today !== one ? { today, seconds: one.seconds } : [];
   });
   const busyWorkers = busyWorkersOf({ ...demand, periodic });
   return { changes, workers, busyWorkers, callsPerSecond: callsOf(periodic, values) };
+}
+
+/** If the period is unknown, a plan leaves room for the longest one. */
+function unknownResyncs({
+  objects = 0,
+  reconcileSeconds = 0,
+  syncPeriodSeconds,
+}: Partial<Values>): readonly Periodic[] {
+  return syncPeriodSeconds === undefined
+    ? [{ cause: "resyncs", name: null, seconds: DAY, objects, reconcileSeconds }]
+    : [];
+}
+
+/** A period that changes anyway gets the length that the next run would recommend, so that one change is enough. */
+function withRatedPeriod(
+  plan: readonly Periodic[],
+  demand: Demand,
+  { period }: Situation,
+  workers: number,
+): readonly Periodic[] {
+  const resyncs = plan.find((one) => one.cause === "resyncs" && !demand.periodic.includes(one));
+  if (!period || !resyncs) return plan;
+  const requeue = period.values.requeueAfterSeconds && plan.find(({ cause }) => cause === "requeues");
+  const values = { ...period.values, workers, syncPeriodSeconds: resyncs.seconds };
+  const { seconds } = ratePeriod(
+    { ...values, ...(requeue && { requeueAfterSeconds: requeue.seconds }) },
+    {},
+    MAX_LOAD,
+    false,
+  );
+  return plan.with(plan.indexOf(resyncs), { ...resyncs, seconds: Math.max(seconds, resyncs.seconds) });
 }
 
 /**
@@ -71,13 +111,16 @@ function lengthenUntilFits(
 /** The measured and the modeled calls both vary by about this share. */
 const CALL_ERROR = 0.1;
 
-/** What is left of the budget after the measured calls that no interval explains, such as those of changes. */
-function budgetForIntervals(situation: Situation, { periodic }: Demand): number {
+/**
+ * What is left of the budget after the measured calls that no interval explains, such as those of changes. Without a
+ * margin, each recommendation would lengthen the interval a little more.
+ */
+function budgetForIntervals(situation: Situation, { periodic }: Demand, margin: number): number {
   const { callBudgetPerSecond: budget = Infinity } = situation.values;
   const measured = situation.measurement.load ? (findCallRate(situation)?.perSecond ?? 0) : 0;
   const other = measured - callsOf(periodic, situation.values);
-  if (other <= CALL_ERROR * measured) return budget;
-  // Leave a margin, or each recommendation would lengthen the interval a little more. Below that margin, it no longer matters.
+  if (other <= CALL_ERROR * measured) return (1 - margin) * budget;
+  // Below the margin, it no longer matters.
   return other < budget ? Math.max((1 - CALL_ERROR) * budget - other, CALL_ERROR * budget) : 0;
 }
 

@@ -40,7 +40,7 @@ export interface RatedPeriod {
 
 export function ratePeriod(
   values: Values,
-  { load, drainSeconds }: Measurement,
+  { load, drainSeconds }: Pick<Measurement, "load" | "drainSeconds">,
   toleratedLoad: number,
   isFixed: boolean,
 ): RatedPeriod {
@@ -148,13 +148,13 @@ export function mustNotLengthen({ externalDrift, repairWithinSeconds }: Values):
 
 /**
  * Returns the shortest period at which resyncs are worth their cost. If they have no known use, they may take 20% of
- * the workers' time, or 1% once a week has shown that they repair nothing.
+ * the workers' time, or 1% once a week has shown that they repair nothing. The call budget gets a margin.
  */
 function worthwhileSeconds(values: Values): number {
   const { recoveredTriggers, repairWithinSeconds, historySeconds, externalDrift } = values;
   const isUseful = Boolean(recoveredTriggers) || repairWithinSeconds !== undefined || externalDrift;
   const shareOfTime = recoveredTriggers === 0 && historySeconds >= WEEK_SECONDS ? 0.01 : 0.2;
-  return Math.max(isUseful ? 0 : resyncWorkSeconds(values) / shareOfTime, budgetSeconds(values));
+  return Math.max(isUseful ? 0 : resyncWorkSeconds(values) / shareOfTime, LONGEST_SHARE * budgetSeconds(values));
 }
 
 /** The shortest period within what requeues leave of the budget. If they leave nothing, their interval has to change. */

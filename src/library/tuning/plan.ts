@@ -7,8 +7,10 @@
 // limit, such as the CPU (limit.ts).
 import { cacheObstacle } from "./cache-limit.ts";
 import { callsOf, findOverspending } from "./calls.ts";
+import { type ChangedSetting, compare } from "./comparison.ts";
 import { planCapacity, planPeriod } from "./capacity.ts";
 import { busyWorkersOf, estimateDemand, workersFor } from "./demand.ts";
+import { RESTFUL_SECONDS, writesWithoutBacklog } from "./checks.ts";
 import { findFault } from "./faults.ts";
 import { planIntervals } from "./interval-plan.ts";
 import { isOf, sumOf } from "./ledger.ts";
@@ -33,6 +35,8 @@ export function choosePlan(situation: Situation): Plan {
   // It's too early to tell a deadlock from a slow reconcile.
   if (faults?.stall) return { remedy: null, limit: null };
   const plan = withSharedSetting(chooseRemedy(situation), situation);
+  const undo = findUndo(situation, plan);
+  if (undo.length > 0) return { remedy: "go-back", limit: plan.limit, undo };
   const { sizing, qps, remedy } = plan;
   // The bounds may leave no worker to add, for example if there's already one per object.
   if (remedy === "add-workers" && qps === undefined && sizing?.workers === situation.workers)
@@ -63,30 +67,32 @@ function chooseRemedy(situation: Situation): Plan {
   if (loopingObjects) return { remedy: "skip-own-writes", limit: "own-writes", waste };
   const isStart = isStarting(situation);
   const plan =
-    planErrors(situation) ??
-    (isStart ? planStart(situation) : (planRetreat(situation) ?? planSpinning(situation) ?? planLoad(situation)));
+    planErrors(situation) ?? (isStart ? planStart(situation) : (planSpinning(situation) ?? planLoad(situation)));
   if (plan.limit !== null) return plan;
   if (load?.hangingWorkers) return { remedy: "set-timeout", limit: null };
   return (isStart ? undefined : planWait(situation)) ?? plan;
 }
 
-/** Throughput must fall below this share of its earlier value before we call it worse. A smaller drop may be chance. */
-const CLEARLY_LESS = 0.8;
+/** These have causes of their own, which an earlier setting wouldn't remove. */
+const FAULT_LIMITS: ReadonlySet<Plan["limit"]> = new Set(["cache", "errors", "own-writes"]);
 
 /**
- * Recommends going back to fewer workers if adding some made things worse, as when they compete for a lock or a disk.
+ * Returns the settings to take back, if the last rollout made things worse and they still are. A change that the user's
+ * goals call for stays, such as a shorter period for --repair-within.
  */
-function planRetreat(situation: Situation): Plan | undefined {
-  const { workerIncrease, pressure } = situation.measurement;
-  const backlog = pressure?.isOverloaded ? pressure : findMissedWait(situation)?.pressure;
-  if (!workerIncrease || !backlog) return undefined;
-  const { before, after } = workerIncrease;
-  const fewerWorkers = Math.max(1, Math.round(before.busyWorkers));
-  const capacity = (situation.workers * backlog.reconcilesPerSecond) / backlog.busyWorkers;
-  const isWorse = Math.max(after.reconcilesPerSecond, capacity) < CLEARLY_LESS * before.reconcilesPerSecond;
-  return isWorse && fewerWorkers < situation.workers
-    ? { remedy: "remove-workers", limit: "external", fewerWorkers }
-    : undefined;
+function findUndo(
+  { measurement: { rollout, load }, values, period }: Situation,
+  plan: Plan,
+): readonly ChangedSetting[] {
+  if (FAULT_LIMITS.has(plan.limit) || plan.remedy === "set-timeout") return [];
+  if (!rollout || load?.endedSecondsAgo !== null) return [];
+  if ([rollout, { ...rollout, after: rollout.latest }].some((one) => compare(one).result !== "worse")) return [];
+  const { repairWithinSeconds = Infinity, callBudgetPerSecond } = values;
+  return rollout.settings.filter(({ setting, from, to, isGuess }) => {
+    if (setting === "workers") return from < to || callBudgetPerSecond === undefined;
+    const longest = setting === "sync-period" && period ? period.longest : repairWithinSeconds;
+    return !isGuess && (from || Infinity) <= longest;
+  });
 }
 
 /** Plans for a controller that has enough workers on average, but whose changes have waited too long. */
@@ -191,9 +197,6 @@ function changesWaitBehindList({ measurement: { pressure, latest }, values, sett
   return areBehind && pressure.now.depth / pressure.reconcilesPerSecond > LONG_WAIT_SECONDS;
 }
 
-/** The shortest interval that counts as polling rather than as a retry without backoff. */
-export const RESTFUL_SECONDS = 10;
-
 /** An interval below a second is a busy loop, often a number without its unit. More workers would only spin faster. */
 function planSpinning(situation: Situation): Plan | undefined {
   const { largest, values, workers, settings } = situation;
@@ -227,7 +230,8 @@ function planLoad(situation: Situation): Plan {
     if (waste) return { ...waste, waste: largest, sizing: plan.sizing };
   }
   if (!isShort) return planThrottled(situation) ?? plan;
-  return withObstacle(plan, situation);
+  const sized = withObstacle(plan, situation);
+  return writesWithoutBacklog(situation, sized) ? { remedy: null, limit: null, mayLoop: true } : sized;
 }
 
 function planWaste(situation: Situation): Plan | undefined {

@@ -36,7 +36,7 @@ export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
   const aboutWorkers = isAboutWorkers(plan) ? workerReasons(situation, plan) : [];
   if (period && followsPeriod(situation, plan))
     return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : aboutWorkers)];
-  if (plan.fewerWorkers !== undefined) return [...backlog, ...describeRemedy(situation, plan)];
+  if (plan.undo) return [...backlog, ...describeRemedy(situation, plan)];
   if (isAboutWorkers(plan)) return [...needReasons(situation, plan), ...backlog, ...aboutWorkers];
   if (intervals) return [describeForecast(situation, intervals), ...backlog, describeLimitEvidence(situation, plan)];
   if (limit === "external" || limit === "call-budget") {

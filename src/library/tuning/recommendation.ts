@@ -1,9 +1,10 @@
 // Turns a plan into the recommendation that people and programs read. plan.ts has already chosen the remedy. This file
 // derives the fields from it, including the coarser `decision`.
 import { roundedDuration } from "../base/index.ts";
-import type { IntervalAdvice, Recommendation } from "./report.ts";
+import type { IntervalAdvice, Recommendation, State } from "./report.ts";
 import { reportCalls } from "./calls.ts";
 import { listChecks } from "./checks.ts";
+import { compare, type Comparison } from "./comparison.ts";
 import { estimateDemand, type Periodic, countStarvedKeys, workersFor } from "./demand.ts";
 import { judgeGoals, reportWait } from "./goals.ts";
 import type { Measurement } from "./inputs.ts";
@@ -45,6 +46,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     state,
     verdict: state ? verdictOf(situation, plan, state) : describeOwnLoad(situation, plan),
     remedy: plan.remedy,
+    comparison: reportComparison(measurement, state),
     wait: reportWait(situation),
     calls: reportCalls(situation, (work) => advisedSeconds(plan, work)),
     goals: judgeGoals(situation, state),
@@ -71,13 +73,13 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     inputs,
     ...listMissing(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
-    notes: [
-      ...(measurement.notes ?? []),
-      ...noteWorkerChange(measurement, askAgainSeconds),
-      ...noteIgnored(situation),
-      ...notesOn(situation),
-    ],
+    notes: [...(measurement.notes ?? []), ...noteIgnored(situation), ...notesOn(situation)],
   };
+}
+
+/** A controller that finishes nothing would look idle, and so better than before. */
+function reportComparison({ rollout, faults }: Measurement, state: State | null): Comparison | null {
+  return rollout && state && state !== "not-working" && !faults?.stall ? compare(rollout) : null;
 }
 
 const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
@@ -89,7 +91,7 @@ const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
 
 function deriveDecision(situation: Situation, plan: Plan): Recommendation["decision"] {
   const { remedy, qps } = plan;
-  if (remedy === "remove-workers" || remedy === "lengthen-interval") return remedy;
+  if (remedy === "go-back" || remedy === "lengthen-interval") return remedy;
   if (isAboutWorkers(plan)) return "add-workers";
   if (CODE_CHANGES.has(remedy) || jitterFor(situation, plan)) return "change-code";
   if (situation.period && followsPeriod(situation, plan))
@@ -99,10 +101,10 @@ function deriveDecision(situation: Situation, plan: Plan): Recommendation["decis
 
 function recommendWorkers(
   { workers }: Situation,
-  { sizing, fewerWorkers }: Plan,
+  { sizing, undo }: Plan,
   decision: Recommendation["decision"],
 ): number | null {
-  if (fewerWorkers !== undefined) return fewerWorkers;
+  if (undo) return undo.find(({ setting }) => setting === "workers")?.from ?? null;
   if (decision === "add-workers") return sizing?.workers ?? workers;
   return decision === "lengthen-interval" ? (sizing?.workers ?? null) : null;
 }
@@ -219,16 +221,6 @@ function changeWaitOf({ counted, inputs, pressure }: Measurement): number | unde
   const isLikeAny = inputs.priorityQueue?.value === false && pressure?.isOverloaded;
   const anyKeyWait = isLikeAny ? counted?.queueWaitSeconds : undefined;
   return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? anyKeyWait;
-}
-
-/** Only says when to ask again if the verdict doesn't, because the verdict's time also allows for the first list. */
-function noteWorkerChange({ recentWorkerChange }: Measurement, askAgainSeconds: number | undefined): readonly string[] {
-  if (!recentWorkerChange) return [];
-  const changed = "The number of workers has changed, and only the load since then counts.";
-  if (askAgainSeconds !== undefined) return [changed];
-  const { secondsLeft } = recentWorkerChange;
-  const when = secondsLeft === undefined ? "later" : `in ${roundedDuration(secondsLeft)}`;
-  return [`${changed} To see whether that is enough, ask again ${when}.`];
 }
 
 function noteIgnored({ measurement, inputs }: Situation): readonly string[] {

@@ -17,6 +17,10 @@ import type { Throughput, WorkerIncrease } from "./work.ts";
 
 /** Returns the cause and its remedy. */
 export function describeRemedy(situation: Situation, plan: Plan): readonly string[] {
+  if (plan.mayLoop)
+    return [
+      "It writes all the time while its queue is empty, as in a hot loop, so more workers would only write more.",
+    ];
   return chooseSentences(situation, plan).filter(Boolean);
 }
 
@@ -47,8 +51,8 @@ function chooseSentences(situation: Situation, plan: Plan): readonly string[] {
         `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}.`,
         "Restart the controller, and give its calls a timeout. Both Stalewatch libraries log which object it is.",
       ];
-    case "remove-workers":
-      return describeRetreat(situation, plan);
+    case "go-back":
+      return ["The last rollout made things worse, so go back."];
     case "limit-calls":
       return requeuesInStep(situation)
         ? ["Its objects requeue in step, so add jitter to the interval. A longer one wouldn't make the bursts smaller."]
@@ -58,16 +62,6 @@ function chooseSentences(situation: Situation, plan: Plan): readonly string[] {
     default:
       return describeLimit(situation, plan, cause);
   }
-}
-
-function describeRetreat(
-  { measurement: { workerIncrease }, workers }: Situation,
-  { fewerWorkers = 1 }: Plan,
-): readonly string[] {
-  return [
-    workerIncrease ? `More workers made it slower: ${describeIncrease(workerIncrease)}.` : "",
-    `Go back from ${workers} to ${pluralize(fewerWorkers, "worker")}.`,
-  ];
 }
 
 export function describeIncrease({ before, after }: WorkerIncrease): string {

@@ -1,5 +1,6 @@
 // The form of a plan, which plan.ts and capacity.ts fill in.
 import type { Remedy } from "./report.ts";
+import type { ChangedSetting } from "./comparison.ts";
 import type { Need } from "./demand.ts";
 import type { IntervalPlan } from "./interval-plan.ts";
 import type { LedgerEntry } from "./ledger.ts";
@@ -13,8 +14,10 @@ export interface Plan {
   readonly obstacle?: Obstacle | undefined;
   /** With `waste`, these are the workers that it would take to do that work anyway. */
   readonly sizing?: Sizing | undefined;
-  /** The number to go back to. */
-  readonly fewerWorkers?: number | undefined;
+  /** The changes of the last rollout to take back. */
+  readonly undo?: readonly ChangedSetting[];
+  /** Workers were withheld, because the load looks like a write loop. */
+  readonly mayLoop?: boolean;
   readonly qps?: number | undefined;
   /** The sync period to run with, if the plan has an opinion about it. */
   readonly periodSeconds?: number | undefined;

@@ -1,3 +1,4 @@
+import type { Comparison } from "./comparison.ts";
 import type { Inputs } from "./inputs.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Limit, WorkerTime } from "./limit.ts";
@@ -30,7 +31,7 @@ export type Remedy =
   | "use-priority-queue"
   | "raise-limit"
   | "set-timeout"
-  | "remove-workers"
+  | "go-back"
   | "reduce-work"
   | "limit-calls";
 
@@ -125,7 +126,7 @@ export interface Recommendation {
     | "change"
     | "keep"
     | "add-workers"
-    | "remove-workers"
+    | "go-back"
     | "lengthen-interval"
     | "change-code"
     | "not-enough-data";
@@ -134,6 +135,8 @@ export interface Recommendation {
   /** Without a `state`, there is only a verdict if a controller that measures itself has too much work. */
   readonly verdict: string | null;
   readonly remedy: Remedy | null;
+  /** Whether the last rollout helped. Null without one, and while the controller isn't working. */
+  readonly comparison: Comparison | null;
   /** Both are null if they aren't measured. */
   readonly wait: ReportedWait | null;
   readonly calls: Calls | null;

@@ -8,6 +8,7 @@ import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Guess, IntervalAdvice, SettingChange } from "./report.ts";
 import { requeuesInStep } from "./calls.ts";
 import { mayFeedLoop } from "./checks.ts";
+import type { ChangedSetting } from "./comparison.ts";
 import type { Periodic } from "./demand.ts";
 import { requeueSetting } from "./known-controllers.ts";
 import { withMargin } from "./model.ts";
@@ -30,6 +31,7 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
   const period = choosePeriod(situation, plan);
   const periodGuesses = period === undefined ? [] : guessPeriod(situation, period);
   const changes = [
+    ...(plan.undo ?? []).flatMap((change) => takeBack(situation, change)),
     ...(plan.remedy === "lengthen-interval" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : []),
     ...capacityChanges(situation, plan),
     ...(period !== undefined && periodGuesses.length === 0 ? periodChange(situation, period) : []),
@@ -92,10 +94,20 @@ function periodChange({ settings, values }: Situation, to: number): readonly Set
   return apply ? [{ setting: "sync-period", name: null, from, to, apply }] : [];
 }
 
+function takeBack(
+  situation: Situation,
+  { setting, name, from: to, to: from }: ChangedSetting,
+): readonly SettingChange[] {
+  const { settings } = situation;
+  if (setting === "sync-period") return periodChange(situation, to);
+  const apply = setting === "workers" ? settings.workers(to) : requeueSetting(exactDuration(to), name, settings);
+  return [{ setting, name, from, to, apply }];
+}
+
 function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): readonly SettingChange[] {
   const { qps, obstacle, waste } = plan;
   const changes: SettingChange[] = [];
-  const to = plan.fewerWorkers ?? plan.sizing?.workers ?? workers;
+  const to = plan.sizing?.workers ?? workers;
   if (to !== workers && !waste)
     changes.push({ setting: "workers", name: null, from: workers, to, apply: settings.workers(to) });
   if (qps && settings.qps) {

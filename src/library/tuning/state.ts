@@ -18,11 +18,11 @@ export function decideState(situation: Situation, plan: Plan): State | null {
   return faults?.stall ? "catching-up" : classifyWorking(situation, plan);
 }
 
-function classifyWorking(situation: Situation, { remedy, limit, sizing }: Plan): State {
+function classifyWorking(situation: Situation, { remedy, limit, sizing, mayLoop }: Plan): State {
   const { pressure } = situation.measurement;
   const isImpaired = FAULTS.has(remedy) || limit === "cache" || limit === "requeues" || sizing?.basis === "slow";
   if (!isImpaired && isStarting(situation)) return "starting";
-  if (pressure?.isOverloaded) return "overloaded";
+  if (pressure?.isOverloaded && !mayLoop) return "overloaded";
   const missesGoal = findMissedWait(situation) || isRateBound(situation) || findOverspending(situation);
   return isImpaired || missesGoal ? "impaired" : classifyLoad(situation);
 }

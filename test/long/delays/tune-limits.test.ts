@@ -1,5 +1,4 @@
 // Overloads real controllers, asks `stalewatch tune` for the limit, and restarts them with the settings that it has printed.
-import { randomInt } from "node:crypto";
 import { afterAll, beforeAll, test } from "vitest";
 import { computePanel, loadGrafana } from "../faults/alerts/grafana.ts";
 import { panelsOf } from "../../dashboards/dashboard-panels.ts";
@@ -19,6 +18,7 @@ import {
 import { forEach } from "../../real/jobs.ts";
 import {
   CONTROLLER_MANAGER_RATE_LIMIT,
+  keepChanging,
   PERIOD,
   proxyFor,
   RATE_LIMIT,
@@ -165,32 +165,4 @@ async function medianDepth(prometheus: Prometheus, controller: string, seconds: 
     `quantile_over_time(0.5, ${depths}) and count_over_time(${depths}) >= ${0.9 * seconds}`,
   );
   return Number(median?.value[1]);
-}
-
-/** Annotates random objects by the clock, so that neither a slow response nor a late timer lowers the rate. */
-function keepChanging(
-  { raw }: RealCluster,
-  collection: string,
-  names: readonly string[],
-  perSecond: number,
-): AsyncDisposable & { perSecond(): number } {
-  const from = performance.now();
-  const seconds = (): number => (performance.now() - from) / 1_000;
-  const requests: Promise<void>[] = [];
-  let written = 0;
-  const change = async (): Promise<void> => {
-    const patch = { metadata: { annotations: { change: String(requests.length) } } };
-    await raw.patch(`${collection}/${names[randomInt(names.length)]}`, patch);
-    written += 1;
-  };
-  const timer = setInterval(() => {
-    while (requests.length < seconds() * perSecond) requests.push(change().catch(console.error));
-  }, 50);
-  return {
-    perSecond: () => written / seconds(),
-    async [Symbol.asyncDispose]() {
-      clearInterval(timer);
-      await Promise.all(requests);
-    },
-  };
 }

@@ -1,9 +1,11 @@
 // Real controllers, each overloaded in one way. All limits come from sleeping or from token buckets, so a busy machine hardly moves them.
+import { randomInt } from "node:crypto";
 import {
   type ClusterAccess,
   ControllerManager,
   Daemon,
   DelayingProxy,
+  type RealCluster,
   requireTool,
 } from "../../../real/harness/index.ts";
 
@@ -163,4 +165,32 @@ export async function proxyFor(cluster: ClusterAccess, overload: Overload): Prom
   const proxy = await DelayingProxy.start(cluster, { resource: [], delayMs: 0 });
   proxy.responseDelayMs = overload.responseDelayMs;
   return proxy;
+}
+
+/** Annotates random objects by the clock, so that neither a slow response nor a late timer lowers the rate. */
+export function keepChanging(
+  { raw }: RealCluster,
+  collection: string,
+  names: readonly string[],
+  perSecond: number,
+): AsyncDisposable & { perSecond(): number } {
+  const from = performance.now();
+  const seconds = (): number => (performance.now() - from) / 1_000;
+  const requests: Promise<void>[] = [];
+  let written = 0;
+  const change = async (): Promise<void> => {
+    const patch = { metadata: { annotations: { change: String(requests.length) } } };
+    await raw.patch(`${collection}/${names[randomInt(names.length)]}`, patch);
+    written += 1;
+  };
+  const timer = setInterval(() => {
+    while (requests.length < seconds() * perSecond) requests.push(change().catch(console.error));
+  }, 50);
+  return {
+    perSecond: () => written / seconds(),
+    async [Symbol.asyncDispose]() {
+      clearInterval(timer);
+      await Promise.all(requests);
+    },
+  };
 }

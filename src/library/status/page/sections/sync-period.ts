@@ -35,7 +35,7 @@ function advice(page: Page, report: Recommendation): Html {
       report.limit === "rate-limiter"
         ? html`Raise the <b>rate limit</b>`
         : html`Use <b>${report.workers ?? "more"} workers</b>`,
-    "remove-workers": html`Go back to <b>${report.workers ?? "fewer"} workers</b>`,
+    "go-back": html`Go back to the <b>earlier settings</b>`,
     "lengthen-interval": html`Requeue <b>less often</b>`,
     "change-code": html`Remove <b>useless work</b>`,
     "not-enough-data":
