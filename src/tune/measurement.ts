@@ -19,7 +19,7 @@ import { readFaults } from "./faults.ts";
 import { measureHistory } from "./history.ts";
 import { findAmbiguity, notesOnReplicas } from "./identity.ts";
 import { hangingWorkersOf, partsOfWork } from "./load.ts";
-import { findOutage, type Outage } from "./outage.ts";
+import { findOutage, type BrokenSpan } from "./outage.ts";
 import { busiestLife, presentOf } from "./pressure.ts";
 import type { SeriesReader } from "./reader.ts";
 import { measureRollout } from "./rollout.ts";
@@ -71,7 +71,7 @@ export async function measureController(
     ...(await readWaits(reader, points)),
     cloudCalls: cloud?.series ?? [],
   };
-  const outages = new Map<string | undefined, Outage | undefined>();
+  const outages = new Map<string | undefined, BrokenSpan | undefined>();
   const replicas = new Map(
     series.adds.map((adds) => {
       const scrapes = scrapesOf(adds, series, recent);
@@ -196,7 +196,7 @@ async function completePressure(
   };
 }
 
-function noteOutage([from, to]: Outage = [0, -Infinity], now: number): readonly string[] {
+function noteOutage([from, to]: BrokenSpan = [0, -Infinity], now: number): readonly string[] {
   if (now - to > HOUR) return [];
   return [
     `For ${roundedDuration(to - from)}, a reconcile was blocked or most reconciles failed. That ended ${roundedDuration(now - to)} ago, and doesn't count as load.`,

@@ -7,15 +7,15 @@ import { STALL_SECONDS } from "../library/tuning/index.ts";
 import { allStepsOf, HOUR, MIN_BATCH, type QueueScrape, type QueueStep, splitIntoLives, total } from "./steps.ts";
 
 /** The scrapes at these two times are still normal. */
-export type Outage = readonly [fromSeconds: number, toSeconds: number];
+export type BrokenSpan = readonly [fromSeconds: number, toSeconds: number];
 
-export function findOutage(scrapes: readonly QueueScrape[]): Outage | undefined {
+export function findOutage(scrapes: readonly QueueScrape[]): BrokenSpan | undefined {
   const life = splitIntoLives(scrapes).at(-1) ?? [];
   return [findBlock(life), findFailures(allStepsOf(life))].toSorted((a, b) => (b?.[1] ?? 0) - (a?.[1] ?? 0))[0];
 }
 
 /** Returns the time of a finished reconcile that took three times as long as any other around it. */
-function findBlock(life: readonly QueueScrape[]): Outage | undefined {
+function findBlock(life: readonly QueueScrape[]): BrokenSpan | undefined {
   const ages = life.map(({ longestRunning = 0 }) => longestRunning);
   const at = ages.findLastIndex((age, nth) => age >= STALL_SECONDS && (ages[nth + 1] ?? age) < age);
   const [last, next, age = 0] = [life[at], life[at + 1], ages[at]];
@@ -31,7 +31,7 @@ function fails({ errors, reconciles }: QueueStep): boolean {
 }
 
 /** Returns the time in which most reconciles failed, if they have been succeeding since. */
-function findFailures(steps: readonly QueueStep[]): Outage | undefined {
+function findFailures(steps: readonly QueueStep[]): BrokenSpan | undefined {
   const end = steps.findLastIndex(fails) + 1;
   const start = steps.findLastIndex((step, at) => at < end && step.reconciles > 0 && !fails(step)) + 1;
   const failed = steps.slice(start, end).filter(fails);

@@ -41,7 +41,7 @@ type Scrapes = readonly QueueScrape[];
 /** An old process may outlive the start of the new one by this long. */
 const OVERLAP_SECONDS = 600;
 /** How much of a process we look at: enough for a whole period of an hour, which is the longest that we wait for. */
-const SPAN_SECONDS = 2.5 * HOUR;
+const SPAN_SECONDS = 3.5 * HOUR;
 
 /** Undefined unless the process with the scrape `last` has replaced another. `replicas` has each instance's scrapes. */
 export async function measureRollout(
@@ -95,8 +95,8 @@ interface MeasuredSide extends ExportedSettings {
 
 /** Fewer reconciles say little about the wait. */
 const MIN_RECONCILES = 30;
-/** controller-runtime skips the first resync, so only a window that starts this many periods in is sure to have one. */
-const UNTIL_REGULAR = 1.2;
+/** controller-runtime skips the first resync, so a window that starts sooner would miss part of a resync's work. */
+const UNTIL_REGULAR = 2;
 
 /** Unless the period is known or shows in the scrapes, it's taken to be the `earlier` one. */
 function measureSide(life: Scrapes, settings: ExportedSettings, known: Partial<Values>, earlier = 0): MeasuredSide {

@@ -92,10 +92,15 @@ describe.each([true, false])("a rollout (package: %s)", (hasPackage) => {
     const { comparison } = await both(slow, { ...slow, minutes: 15 });
     expect(comparison).toMatchObject({ result: "too-early", after: null });
     const minutes = 15 + Math.ceil(comparison.secondsLeft / 60);
-    expect(minutes).toBeLessThanOrEqual(24);
+    expect(minutes).toBeLessThanOrEqual(32);
     const { before, after, result } = (await both(slow, { ...slow, minutes })).comparison;
     expect([result, after.seconds]).toEqual(["same", 600]);
     expect(after.reconcilesPerSecond).toBeCloseTo(before.reconcilesPerSecond, 1);
+  });
+
+  it("isn't judged in the middle of its first resync", async () => {
+    const long = { period: 600, objects: objectsOf(400, 1), changesPerSecond: 0.1, minutes: 70 };
+    expect((await both(long, { ...long, workers: 1, minutes: 23 })).comparison.result).toBe("too-early");
   });
 
   it("isn't judged before the first requeues have come back", async () => {
@@ -138,9 +143,9 @@ it("leaves out a resync whose period is too long to cover", async () => {
 
 it("doesn't advise going back once things are fine again", async () => {
   const controller = new SimulatedController(seededRandom(1));
-  const setup = { ...USUAL, workers: 1, slowUntil: 170, objects: objectsOf(100, 0.2) };
+  const setup = { ...USUAL, workers: 1, slowUntil: 230, objects: objectsOf(100, 0.2) };
   controller.run({ ...setup, workers: 2, slowUntil: 0 }, 40);
-  controller.run(setup, 300);
+  controller.run(setup, 330);
   expect(await controller.tune()).toMatchObject({ comparison: { result: "worse" }, remedy: null });
 });
 

@@ -72,10 +72,10 @@ function findTrend(before: Side, after: Side): number | undefined {
   const failures = Number(before.errorShare > MAX_ERROR_SHARE) - Number(after.errorShare > MAX_ERROR_SHARE);
   if (failures !== 0 && fall(before.errorShare, after.errorShare) !== 0) return failures;
   const [was = 0, is = 0] = [before, after].map(({ busyWorkers, workers }) => busyWorkers / (workers ?? Infinity));
-  // The wait of a full queue is steady, while that of a short one varies a lot by chance.
   const areFull = Math.min(was, is) > 0.95;
   const service = [
-    fall(before.waitSeconds, after.waitSeconds, 1, areFull ? CLEARLY : 2),
+    // The wait varies a lot by chance.
+    fall(before.waitSeconds, after.waitSeconds, 1, 2),
     Math.max(was, is) > MAX_LOAD + 0.05 && Math.min(was, is) > 0 ? fall(was, is, 0.15, 1) : 0,
     areFull ? -fall(before.reconcilesPerSecond, after.reconcilesPerSecond) : 0,
   ];
