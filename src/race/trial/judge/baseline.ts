@@ -170,8 +170,13 @@ export class Baseline {
     const own = run.counted.map((fact) => named(fact, names));
     const typical = usualRuns.find(({ counted }) => counted.length === usual.expected)?.counted ?? [];
     const others = typical.map((fact) => named(fact, names));
+    // An object that some other run without a delay has just as often doesn't describe the surplus.
+    const nameIfTelling = (fact: Fact): Fact => {
+      const counts = countsOfReport(fact, run, usualRuns);
+      return counts.actual > counts.expected ? fact : named(fact, new Set());
+    };
     const differing = isMore
-      ? without(own, others, objectOf)
+      ? without(own, others, objectOf).map(nameIfTelling)
       : without(others, own, objectOf).map((fact) => ({ ...fact, write: undefined }));
     return Array.from(Map.groupBy(differing, (fact) => fact.field ?? fact.name).values(), ([first]) => {
       const fact = first as Fact;

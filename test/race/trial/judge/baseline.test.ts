@@ -177,6 +177,11 @@ describe("the report of objects without a stable name", () => {
     );
   });
 
+  it("names no object that another run without a delay has as well", () => {
+    const runs = [pods("a"), pods("b"), pods("a"), pods("b")];
+    expect(messagesOf(runs, pods("a", "b"))).toEqual(["created pods/*: 2 instead of 1"]);
+  });
+
   it("counts a label for the whole type", () => {
     const both = [labeled("a"), labeled("b")];
     expect(compare(both, [labeled("a")]).map(differenceOf)).toMatchObject([{ expected: 2, actual: 1 }]);
