@@ -205,9 +205,7 @@ describe("stalewatch tune --prometheus", () => {
     const { text } = await tune(`orders --prometheus=${server.url} --history=100m --explain`);
     const queries = server.requests.map(({ path }) => new URL(path, server.url).searchParams.get("query"));
     for (const query of queries) expect(text).toContain(`  ${query}\n    {name="orders"} `);
-    expect(new Set(queries.join().match(/\[.*?\]/g))).toEqual(
-      new Set(["[1200s]", "[6030s:45s]", "[5400s:45s]"]),
-    );
+    expect(new Set(queries.join().match(/\[.*?\]/g))).toEqual(new Set(["[1200s]", "[6030s:45s]", "[5400s:45s]"]));
   });
 });
 

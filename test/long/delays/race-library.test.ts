@@ -30,7 +30,7 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver", "kubectl"], () => {
 
   test("lets an accepted race pass, and keeps the files of its runs", OPTIONS, async ({ expect }) => {
     await using project = new RaceProject();
-    const accept = ["--accept", "created jobs.batch/a-*", "--accept", "deleted *"];
+    const accept = ["--accept", "created jobs.batch/a-[*]", "--accept", "deleted *", "--try", "late"];
     const flags = [...TASK_FILES, "--resource", "jobs", ...DELAY, ...accept, "--artifacts", "runs", "--settle", "3s"];
     const code = await project.race([...flags, "--", ...controller("duplicate", false)]);
     expect(code, project.stdout + project.stderr).toBe(0);
