@@ -134,7 +134,7 @@ async function judgeEdit(seed) {
   const after = edit === "the advice" ? advised : EDITS[edit](before);
   const shift = random() < 0.4 ? pick(...Object.keys(SHIFTS)) : undefined;
   const restartedAt = controller.scrapes.length;
-  controller.run(shift ? SHIFTS[shift](after) : after, 160);
+  controller.run(shift ? SHIFTS[shift](after) : after, 200);
   const later = controller.scrapes.splice(restartedAt + 4);
   let advice = await controller.tune(NO_DRIFT);
   while (advice.comparison.result === "too-early" && later.length > 0) {
