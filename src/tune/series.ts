@@ -25,10 +25,13 @@ export const LONGEST_RUNNING = "workqueue_longest_running_processor_seconds";
 
 type HistoryQuery = (selection: MetricSelection) => Promise<readonly PromSeries[]>;
 
+async function readInput(reader: SeriesReader, name: keyof Inputs, metric: string, instance?: string): Promise<Inputs> {
+  return inputsFrom("exported", { [name]: await reader.gauge(reader.controllerMetric(metric), instance) }, metric);
+}
+
 /** Reads the settings that the controller exports, preferably from the replica `instance`. */
 export async function readGauges(reader: SeriesReader, instance?: string): Promise<Inputs> {
-  const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
-    inputsFrom(metric, { [name]: await reader.gauge(reader.controllerMetric(metric), instance) });
+  const input = (name: keyof Inputs, metric: string): Promise<Inputs> => readInput(reader, name, metric, instance);
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
   const objects = await input("objects", resyncObjects.name);
@@ -37,14 +40,13 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
   const isLibrary =
     period.syncPeriodSeconds !== undefined &&
     (objects.objects ?? (await reader.gauge(reader.controllerMetric(TRIGGERS)))) !== undefined;
+  const priorityQueue = (await reader.gauge(reader.queueMetric("workqueue_depth", 'priority!=""'))) !== undefined;
   return {
     ...period,
     ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
-    ...inputsFrom("workqueue_depth", {
-      priorityQueue: (await reader.gauge(reader.queueMetric("workqueue_depth", 'priority!=""'))) !== undefined,
-    }),
+    ...inputsFrom("exported", { priorityQueue }, "workqueue_depth"),
     ...(isLibrary && {
-      ...inputsFrom(syncPeriod.name, { resync: "spread" }),
+      ...inputsFrom("exported", { resync: "spread" }, syncPeriod.name),
       ...objects,
       ...(await input("reconcileSeconds", resyncReconcileSeconds.name)),
     }),
@@ -53,21 +55,37 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
 
 /** Reads the Go package's estimate of a resync. Undefined without that package, or before the first reconcile. */
 export async function readEstimate(reader: SeriesReader): Promise<Inputs | undefined> {
-  const objects = await reader.gauge(reader.controllerMetric(ESTIMATED_OBJECTS));
-  if (objects === undefined) return undefined;
-  return {
-    ...inputsFrom(ESTIMATED_OBJECTS, { objects }),
-    ...inputsFrom(ESTIMATED_SECONDS, {
-      reconcileSeconds: await reader.gauge(reader.controllerMetric(ESTIMATED_SECONDS)),
-    }),
-  };
+  const inputs = await readInput(reader, "objects", ESTIMATED_OBJECTS);
+  return inputs.objects && { ...inputs, ...(await readInput(reader, "reconcileSeconds", ESTIMATED_SECONDS)) };
 }
 
 /** Reads the Go package's count of the objects, once for each type that the controller owns or watches. */
-export async function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
-  return inputsFrom(ESTIMATED_RECONCILES, {
-    objects: await reader.gauge(reader.controllerMetric(ESTIMATED_RECONCILES)),
-  });
+export function readResyncedKeys(reader: SeriesReader): Promise<Inputs> {
+  return readInput(reader, "objects", ESTIMATED_RECONCILES);
+}
+
+export interface ExportedSettings {
+  readonly period: number | undefined;
+  readonly isPeriodExported: boolean;
+  readonly objects: number | undefined;
+  /** The lengths of the requeue intervals, by name. */
+  readonly intervals: ReadonlyMap<string, number>;
+}
+
+/** Reads what a library exported about the replica `instance` at some time. */
+export async function readSettings(
+  reader: SeriesReader,
+  instance?: string,
+  atSeconds?: number,
+): Promise<ExportedSettings> {
+  const read = async (metric: string): Promise<ReadonlyMap<string, number>> => {
+    const all = await reader.instant(reader.controllerMetric(metric), atSeconds);
+    const own = all.filter(({ labels }) => labels["instance"] === instance);
+    return new Map(own.map(({ labels, samples }) => [labels["interval"] ?? "", samples[0]?.[1] ?? 0]));
+  };
+  const period = (await read(syncPeriod.name)).get("");
+  const objects = (await read(resyncObjects.name)).get("") ?? (await read(ESTIMATED_OBJECTS)).get("");
+  return { period, isPeriodExported: period !== undefined, objects, intervals: await read("requeue_interval_seconds") };
 }
 
 type QueueSeries = Readonly<Record<Exclude<keyof QueueScrape, "atSeconds" | RecentColumn>, readonly PromSeries[]>>;
@@ -87,18 +105,19 @@ async function histogramPart(
   return stored.length > 0 ? await history(around(select(metric), (promql) => `histogram_${part}(${promql})`)) : [];
 }
 
-export async function readProcess(reader: SeriesReader, points: number): Promise<RecentSeries> {
+/** Only the calls are read for `allPoints`, because we compare them across a rollout. */
+export async function readProcess(reader: SeriesReader, points: number, allPoints: number): Promise<RecentSeries> {
   const history: HistoryQuery = (selection) => reader.history(selection, points);
   const part = (metric: string, which: "sum" | "count" = "sum"): Promise<readonly PromSeries[]> =>
     histogramPart(history, (name) => reader.processMetric(name), metric, which);
-  const requests = (matcher = ""): Promise<readonly PromSeries[]> =>
+  const requests = (matcher: string): Promise<readonly PromSeries[]> =>
     history(reader.processMetric("rest_client_requests_total", matcher));
   return {
     processWorkSeconds: await part("workqueue_work_duration_seconds"),
     processReconciles: await part("workqueue_work_duration_seconds", "count"),
     limiterSeconds: await part("rest_client_rate_limiter_duration_seconds"),
     requestSeconds: await part("rest_client_request_duration_seconds"),
-    requests: await requests(),
+    requests: await reader.history(reader.processMetric("rest_client_requests_total"), allPoints),
     writes: await requests('method=~"POST|PUT|PATCH"'),
     rejections: await requests('code="429"'),
     conflicts: await requests('code="409"'),
@@ -231,7 +250,10 @@ function lastTimeOf(samples: PromSeries["samples"]): number {
   return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
 }
 
-export function absentMetric({ workSeconds, depth }: QueueSeries): string | false {
+export function absentMetric({
+  workSeconds,
+  depth,
+}: QueueSeries): "workqueue_work_duration_seconds" | "workqueue_depth" | false {
   return workSeconds.length === 0 ? "workqueue_work_duration_seconds" : depth.length === 0 && "workqueue_depth";
 }
 

@@ -42,7 +42,11 @@ describe("a controller that polls too much", () => {
   it("has the given interval, else the exported one, and none that is invented", async () => {
     const given = await after({}).tune({ requeueAfterSeconds: 90 });
     expect(given).toMatchObject({ intervals: [{ seconds: 90 }], notes: [expect.stringContaining("exports 1m")] });
-    expect((await after({}).tune()).inputs.requeueAfterSeconds).toEqual({ value: 60, source: "requeue_delay_seconds" });
+    expect((await after({}).tune()).inputs.requeueAfterSeconds).toEqual({
+      value: 60,
+      origin: "exported",
+      source: "requeue_delay_seconds",
+    });
     expect(await after({ hasPackage: false }).tune()).toMatchObject({ intervals: [{ seconds: null }] });
   });
 
@@ -160,7 +164,7 @@ describe("longer intervals", () => {
   });
 
   it.each([
-    [1_800, [1_800, 3_600]],
+    [1_800, [1_800, 7_200]],
     [200, []],
   ])("leave one repair within %i s", (repairWithinSeconds, expected) => {
     const { intervals } = planned({ syncPeriodSeconds: 600, requeueAfterSeconds: 300, repairWithinSeconds });

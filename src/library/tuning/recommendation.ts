@@ -1,15 +1,17 @@
 // Turns a plan into the recommendation that people and programs read. plan.ts has already chosen the remedy. This file
 // derives the fields from it, including the coarser `decision`.
 import { roundedDuration } from "../base/index.ts";
-import type { IntervalAdvice, Recommendation } from "./report.ts";
+import type { IntervalAdvice, Recommendation, State } from "./report.ts";
 import { reportCalls } from "./calls.ts";
 import { listChecks } from "./checks.ts";
+import { compare, type Comparison } from "./comparison.ts";
 import { estimateDemand, type Periodic, countStarvedKeys, workersFor } from "./demand.ts";
 import { judgeGoals, reportWait } from "./goals.ts";
 import type { Measurement } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";
 import { notRuledOut, workerTimeOf } from "./limit.ts";
 import { withHeadroom } from "./load.ts";
+import { describeMissing, DROPPED_RESYNCS, flagsFor, type Missing } from "./missing.ts";
 import { baseLoad, demandAt, MAX_LOAD, mostObjects, resyncWorkSeconds, withMargin } from "./model.ts";
 import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
 import type { RatedPeriod } from "./period.ts";
@@ -17,7 +19,7 @@ import { choosePlan } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import { followsPeriod, isAboutWorkers, reasonsOf } from "./reasons.ts";
 import { adviseSettings, jitterFor } from "./settings.ts";
-import { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
+import { assess, type Situation } from "./situation.ts";
 import { decideState } from "./state.ts";
 import { askAgainSecondsOf, describeOwnLoad, verdictOf } from "./verdict.ts";
 
@@ -44,6 +46,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     state,
     verdict: state ? verdictOf(situation, plan, state) : describeOwnLoad(situation, plan),
     remedy: plan.remedy,
+    comparison: reportComparison(measurement, state),
     wait: reportWait(situation),
     calls: reportCalls(situation, (work) => advisedSeconds(plan, work)),
     goals: judgeGoals(situation, state),
@@ -70,13 +73,13 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     inputs,
     ...listMissing(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
-    notes: [
-      ...(measurement.notes ?? []),
-      ...noteWorkerChange(measurement, askAgainSeconds),
-      ...noteIgnored(situation),
-      ...notesOn(situation),
-    ],
+    notes: [...(measurement.notes ?? []), ...noteIgnored(situation), ...notesOn(situation)],
   };
+}
+
+/** A controller that finishes nothing would look idle, and so better than before. */
+function reportComparison({ rollout, faults }: Measurement, state: State | null): Comparison | null {
+  return rollout && state && state !== "not-working" && !faults?.stall ? compare(rollout) : null;
 }
 
 const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
@@ -88,7 +91,7 @@ const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
 
 function deriveDecision(situation: Situation, plan: Plan): Recommendation["decision"] {
   const { remedy, qps } = plan;
-  if (remedy === "remove-workers" || remedy === "lengthen-interval") return remedy;
+  if (remedy === "go-back" || remedy === "lengthen-interval") return remedy;
   if (isAboutWorkers(plan)) return "add-workers";
   if (CODE_CHANGES.has(remedy) || jitterFor(situation, plan)) return "change-code";
   if (situation.period && followsPeriod(situation, plan))
@@ -98,10 +101,10 @@ function deriveDecision(situation: Situation, plan: Plan): Recommendation["decis
 
 function recommendWorkers(
   { workers }: Situation,
-  { sizing, fewerWorkers }: Plan,
+  { sizing, undo }: Plan,
   decision: Recommendation["decision"],
 ): number | null {
-  if (fewerWorkers !== undefined) return fewerWorkers;
+  if (undo) return undo.find(({ setting }) => setting === "workers")?.from ?? null;
   if (decision === "add-workers") return sizing?.workers ?? workers;
   return decision === "lengthen-interval" ? (sizing?.workers ?? null) : null;
 }
@@ -179,15 +182,14 @@ function listMissing(
   { obstacle, remedy }: Plan,
   decision: Recommendation["decision"],
   reasons: readonly string[],
-): Pick<Recommendation, "missing" | "waitSeconds"> {
-  if (decision !== "not-enough-data") return { missing: [], waitSeconds: null };
-  if (obstacle) return { missing: [`Normal reconciles. ${obstacle.evidence}`], waitSeconds: null };
-  if (remedy === "raise-limit") return { missing: reasons.slice(-1), waitSeconds: null };
-  const lacking =
-    missing.length > 0
-      ? missing
-      : ["Reconciles that run normally. The controller is still starting, or many reconciles are failing."];
-  return { missing: lacking, waitSeconds: rounded(measurement.waitSeconds) };
+): Pick<Recommendation, "missing" | "missingInputs" | "waitSeconds"> {
+  const none = { missing: [], missingInputs: [], waitSeconds: null };
+  if (decision !== "not-enough-data") return none;
+  if (obstacle) return { ...none, missing: [`Normal reconciles. ${obstacle.evidence}`] };
+  if (remedy === "raise-limit") return { ...none, missing: reasons.slice(-1) };
+  const lacking: readonly Missing[] = missing.length > 0 ? missing : [{ reason: "normal-work" }];
+  const missingInputs = lacking.map((one) => ({ ...one, flags: flagsFor(one) }));
+  return { missing: lacking.map(describeMissing), missingInputs, waitSeconds: rounded(measurement.waitSeconds) };
 }
 
 type MeasuredFields = "staleCaches" | "measuredDrainSeconds" | "load" | "work" | "starvedKeys";
@@ -221,16 +223,6 @@ function changeWaitOf({ counted, inputs, pressure }: Measurement): number | unde
   return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? anyKeyWait;
 }
 
-/** Only says when to ask again if the verdict doesn't, because the verdict's time also allows for the first list. */
-function noteWorkerChange({ recentWorkerChange }: Measurement, askAgainSeconds: number | undefined): readonly string[] {
-  if (!recentWorkerChange) return [];
-  const changed = "The number of workers has changed, and only the load since then counts.";
-  if (askAgainSeconds !== undefined) return [changed];
-  const { secondsLeft } = recentWorkerChange;
-  const when = secondsLeft === undefined ? "later" : `in ${roundedDuration(secondsLeft)}`;
-  return [`${changed} To see whether that is enough, ask again ${when}.`];
-}
-
 function noteIgnored({ measurement, inputs }: Situation): readonly string[] {
   return measurement.inputs.kubeApiQps && !inputs.kubeApiQps
     ? [
@@ -243,7 +235,7 @@ function notesOn(situation: Situation): readonly string[] {
   const { measurement, inputs, period } = situation;
   const { pressure, load, slowestSeconds = 0 } = measurement;
   if (!pressure) return [];
-  const isPlanned = inputs.objects?.source === "flag" && period?.range !== undefined;
+  const isPlanned = inputs.objects?.origin === "flag" && period?.range !== undefined;
   const hangs = pressure.isOverloaded && Boolean(load?.hangingWorkers);
   return [
     isPlanned &&

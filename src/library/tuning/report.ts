@@ -1,7 +1,9 @@
+import type { Comparison } from "./comparison.ts";
 import type { Inputs } from "./inputs.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Limit, WorkerTime } from "./limit.ts";
 import type { Load } from "./load.ts";
+import type { Missing } from "./missing.ts";
 import type { Work } from "./work.ts";
 
 /**
@@ -29,7 +31,7 @@ export type Remedy =
   | "use-priority-queue"
   | "raise-limit"
   | "set-timeout"
-  | "remove-workers"
+  | "go-back"
   | "reduce-work"
   | "limit-calls";
 
@@ -124,7 +126,7 @@ export interface Recommendation {
     | "change"
     | "keep"
     | "add-workers"
-    | "remove-workers"
+    | "go-back"
     | "lengthen-interval"
     | "change-code"
     | "not-enough-data";
@@ -133,6 +135,8 @@ export interface Recommendation {
   /** Without a `state`, there is only a verdict if a controller that measures itself has too much work. */
   readonly verdict: string | null;
   readonly remedy: Remedy | null;
+  /** Whether the last rollout helped. Null without one, and while the controller isn't working. */
+  readonly comparison: Comparison | null;
   /** Both are null if they aren't measured. */
   readonly wait: ReportedWait | null;
   readonly calls: Calls | null;
@@ -186,6 +190,8 @@ export interface Recommendation {
   readonly dropsResyncs: boolean;
   readonly inputs: Inputs;
   readonly missing: readonly string[];
+  /** What `missing` says about the inputs, for programs, with the flags that would supply each. */
+  readonly missingInputs: readonly (Missing & { readonly flags: readonly string[] })[];
   /** Until there is enough history, if that can be foreseen. */
   readonly waitSeconds: number | null;
   /** Measured with Prometheus, also without a recommendation. */

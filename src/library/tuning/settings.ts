@@ -8,6 +8,7 @@ import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Guess, IntervalAdvice, SettingChange } from "./report.ts";
 import { requeuesInStep } from "./calls.ts";
 import { mayFeedLoop } from "./checks.ts";
+import type { ChangedSetting } from "./comparison.ts";
 import type { Periodic } from "./demand.ts";
 import { requeueSetting } from "./known-controllers.ts";
 import { withMargin } from "./model.ts";
@@ -30,6 +31,7 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
   const period = choosePeriod(situation, plan);
   const periodGuesses = period === undefined ? [] : guessPeriod(situation, period);
   const changes = [
+    ...(plan.undo ?? []).flatMap((change) => takeBack(situation, change)),
     ...(plan.remedy === "lengthen-interval" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : []),
     ...capacityChanges(situation, plan),
     ...(period !== undefined && periodGuesses.length === 0 ? periodChange(situation, period) : []),
@@ -50,8 +52,8 @@ export function adviseSettings(situation: Situation, plan: Plan): Advice {
  * planning a controller, so there's no current period to get wrong.
  */
 export function isPeriodGuessed({ measurement, inputs }: Situation): boolean {
-  const source = inputs.syncPeriodSeconds?.source ?? "assumed";
-  return measurement.load !== undefined && (source === "assumed" || source.startsWith("workqueue_"));
+  const origin = inputs.syncPeriodSeconds?.origin ?? "assumed";
+  return measurement.load !== undefined && (origin === "assumed" || origin === "inferred");
 }
 
 function adviseInterval(situation: Situation, today: Periodic, recommendedSeconds: number): IntervalAdvice {
@@ -92,15 +94,25 @@ function periodChange({ settings, values }: Situation, to: number): readonly Set
   return apply ? [{ setting: "sync-period", name: null, from, to, apply }] : [];
 }
 
+function takeBack(
+  situation: Situation,
+  { setting, name, from: to, to: from }: ChangedSetting,
+): readonly SettingChange[] {
+  const { settings } = situation;
+  if (setting === "sync-period") return periodChange(situation, to);
+  const apply = setting === "workers" ? settings.workers(to) : requeueSetting(exactDuration(to), name, settings);
+  return [{ setting, name, from, to, apply }];
+}
+
 function capacityChanges({ settings, workers, inputs }: Situation, plan: Plan): readonly SettingChange[] {
   const { qps, obstacle, waste } = plan;
   const changes: SettingChange[] = [];
-  const to = plan.fewerWorkers ?? plan.sizing?.workers ?? workers;
+  const to = plan.sizing?.workers ?? workers;
   if (to !== workers && !waste)
     changes.push({ setting: "workers", name: null, from: workers, to, apply: settings.workers(to) });
   if (qps && settings.qps) {
     const from =
-      inputs.kubeApiQps?.source === "flag" ? inputs.kubeApiQps.value * (settings.clientFactors?.qps ?? 1) : null;
+      inputs.kubeApiQps?.origin === "flag" ? inputs.kubeApiQps.value * (settings.clientFactors?.qps ?? 1) : null;
     changes.push({
       setting: "client-rate-limit",
       name: null,
@@ -141,7 +153,7 @@ function codeChanges(situation: Situation, plan: Plan): readonly string[] | unde
 function guessInterval(situation: Situation, today: Periodic, recommended: number): readonly Guess[] {
   const { cause, name, seconds, isDerived } = today;
   if (cause === "resyncs") return guessPeriod(situation, recommended);
-  const isInferred = situation.inputs.requeueAfterSeconds?.source.startsWith("controller_runtime_") === true;
+  const isInferred = situation.inputs.requeueAfterSeconds?.origin === "inferred";
   if (!isDerived && !(name === null && isInferred)) return [];
   const to = exactDuration(recommended);
   const guess = isDerived
@@ -165,7 +177,7 @@ function guessPeriod(situation: Situation, recommended: number): readonly Guess[
     const text = `${guess} Set --sync-period to the current period to get the setting.`;
     guesses.push({ flag: "--sync-period", seconds, text });
   }
-  const isDriftKnown = inputs.repairWithinSeconds ?? settings.isInCluster ?? inputs.externalDrift?.source === "flag";
+  const isDriftKnown = inputs.repairWithinSeconds ?? settings.isInCluster ?? inputs.externalDrift?.origin === "flag";
   if (seconds && recommended > seconds && !isDriftKnown) {
     const text = `If resyncs repair drift in an external system, a period of ${to} would let it last that long. To get the setting, run tune with --repair-within and the longest time that you accept, or with --external-drift=false.`;
     guesses.push({ flag: "--repair-within", seconds: null, text });
