@@ -42,11 +42,11 @@ const NAMES = Object.keys(SUBJECTS);
 const subject = fc.constantFrom(...NAMES);
 const readType = fc.constantFrom(...Object.keys(TYPES), "jobs");
 const action = fc.oneof(
-  { weight: 3, arbitrary: fc.record({ act: fc.constant("fail"), name: subject }) },
+  { weight: 2, arbitrary: fc.record({ act: fc.constant("fail"), name: subject }) },
   { weight: 1, arbitrary: fc.record({ act: fc.constant("repair"), name: subject }) },
   { weight: 2, arbitrary: fc.record({ act: fc.constantFrom("restart", "kill") }) },
   { weight: 1, arbitrary: fc.record({ act: fc.constant("outage") }) },
-  { weight: 2, arbitrary: fc.record({ act: fc.constantFrom("break", "forbid"), name: readType }) },
+  { weight: 3, arbitrary: fc.record({ act: fc.constantFrom("break", "forbid"), name: readType }) },
   { weight: 1, arbitrary: fc.record({ act: fc.constant("heal") }) },
 );
 const story = fc.array(fc.tuple(action, fc.integer({ min: 1, max: 4 })), { minLength: 10, maxLength: 14 });
@@ -206,19 +206,23 @@ class World {
 }
 
 it("an open alert ends only on evidence, and all outputs agree", { timeout: 600_000 }, async () => {
-  const property = fc.asyncProperty(story, async (steps) => {
+  const property = fc.asyncProperty(fc.subarray(NAMES, { minLength: 2 }), story, async (first, steps) => {
     await using cluster = await EmbeddedCluster.start();
     const world = new World(cluster);
     await world.reconcileGadgets();
     await world.start();
     try {
       await world.pass(1);
+      // Most faults only matter to an alert that is already open.
+      for (const name of first) await world.fail(name);
+      await world.pass(6);
       for (const [{ act, name }, minutes] of steps) {
         await world[act](name);
         await world.pass(minutes);
       }
       world.heal();
-      await cluster.settle({ advance: 3 * MINUTE });
+      // After an outage, a controller gets time to catch up.
+      await cluster.settle({ advance: 8 * MINUTE });
       await world.pass(5);
       const lasting = [...world.failing].filter((name) => name !== "hook");
       expect((await world.look()).open).toEqual(expect.arrayContaining(lasting));
