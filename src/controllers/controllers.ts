@@ -12,7 +12,7 @@ import {
   unreadIn,
   unreadOfCronJobs,
 } from "../cluster/sources/index.ts";
-import { type Problems, ProblemTable } from "../problems/index.ts";
+import { type Problems, ProblemTable, type ProblemSubject } from "../problems/index.ts";
 import { CONTROLLER_STATUSES, type ControllersReport, type ControllerView } from "./report.ts";
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import { KeptCauses } from "./causes/kept-causes.ts";
@@ -130,7 +130,7 @@ export class Controllers {
     return views;
   }
 
-  /** Returns the rows, worst first, and the failing objects. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
+  /** Returns the rows, worst first, and the failing objects. Takes the same findings as `views`, and a `limit` of at least 1. Throws `BAD_SELECTOR`. */
   judge(query: ControllersQuery, findings: readonly Finding[]): JudgedControllers {
     return this.#judge(query, this.#buildContext(query, findings));
   }
@@ -190,7 +190,7 @@ export class Controllers {
     // A command asks again as it learns more about one moment, so its earlier findings were only drafts.
     const views = source.isOnce
       ? seen
-      : judgeControllers(seen, { problems: this.#controllerProblems, isWhole, partsOf, now });
+      : judgeControllers(seen, { problems: this.#controllerProblems, isWhole, namespaces, partsOf, now });
     return {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
       failing: this.#judgeObjects(views, isWhole, context),
@@ -230,10 +230,21 @@ export class Controllers {
   /** Tells the table what can be seen now. */
   #review(now: number): void {
     if (this.#objectProblems.isEmpty && this.#controllerProblems.isEmpty) return;
+    this.#endOutsideScope();
     const coverage = coverageOf(this.#source);
     this.#objectProblems.review(coverage, now);
     this.#controllerProblems.review(coverage, now);
     for (const { failures } of this.followed.all()) failures.endRetries(now);
+  }
+
+  /** Ends the restored problems of objects that the user no longer asks us to watch. */
+  #endOutsideScope(): void {
+    const { namespaces } = this.#source;
+    if (namespaces.length === 0) return;
+    const isOutside = ({ namespace }: ProblemSubject): boolean => namespace !== "" && !namespaces.includes(namespace);
+    for (const { id } of this.#objectProblems.all().filter(isOutside)) this.#objectProblems.gone(id);
+    for (const { id, detail } of this.#controllerProblems.all().filter(isOutside))
+      if (detail?.hasObjects) this.#controllerProblems.gone(id);
   }
 
   #buildContext({ namespaces = [], selector = "", limit }: ControllersQuery, all: readonly Finding[]): QueryContext {

@@ -23,6 +23,8 @@ export interface ControllerJudgment {
   readonly problems: Problems<FailingController>;
   /** Whether the rows cover all objects. Otherwise, a row without a finding says nothing about its controller. */
   readonly isWhole: boolean;
+  /** The namespaces that the question names. */
+  readonly namespaces: readonly string[];
   /** Returns the resource types that show a row's finding. */
   readonly partsOf: (view: ControllerView) => readonly string[];
   readonly now: number;
@@ -40,7 +42,7 @@ export function judgeControllers(
     if (row && hasProblem(row)) continue;
     if (row?.finding || isOver(problem, row, judgment)) {
       if (isWhole) problems.fine(problem.id, now);
-    } else if (isWhole || !problem.detail.hasObjects || (row && countObjects(row) > 0))
+    } else if (isWhole || isAskedAbout(problem, row, judgment))
       rows.set(problem.id, unseen(row ?? emptyRow(problem.detail), problem.detail.finding, problem, now));
   }
   return [...rows.values()];
@@ -51,13 +53,26 @@ function failing(view: ControllerView, { problems, partsOf, now }: ControllerJud
   const finding = view.finding as ControllerFinding;
   // Another kind of fault has its own age.
   if (problems.get(name)?.detail?.finding.reason !== finding.reason) problems.gone(name);
-  const subject = { id: name, namespace: "", parts: partsOf(view) };
+  const subject = { id: name, namespace: namespaceOf(view), parts: partsOf(view) };
   const detail = { name, program, workload, resources, finding, hasObjects: countObjects(view) > 0 };
   const rating = { thresholds: atOnce(finding.severity), detail };
   const problem = problems.failing(subject, Date.parse(finding.since ?? "") || now, now, rating);
   if (problem.state === "expired") return { ...view, status: "unknown", finding: null };
   const dated = { ...finding, since: finding.since && rfc3339(problem.sinceMs) };
   return problem.seenMs < now ? unseen(view, dated, problem, now) : { ...view, finding: dated };
+}
+
+/** Returns the namespace that shows a row's finding. What can't be read in any other doesn't hide it. */
+function namespaceOf({ waitingObjects, loops, finding, workload }: ControllerView): string {
+  return (waitingObjects[0] ?? loops[0] ?? finding?.causedBy ?? workload)?.namespace ?? "";
+}
+
+function isAskedAbout(
+  { detail, namespace }: ProblemEntry<FailingController>,
+  row: ControllerView | undefined,
+  { namespaces }: ControllerJudgment,
+): boolean {
+  return !detail?.hasObjects || namespaces.includes(namespace) || (row !== undefined && countObjects(row) > 0);
 }
 
 function countObjects({ waiting, loops }: ControllerView): number {
@@ -110,18 +125,18 @@ const FINDING = { check: "string", reason: "string", severity: "string", message
 
 /** Metrics have a shortened message without any text from a log, and no next steps. */
 export const savedController: SavedDetail<FailingController> = {
-  save({ name, program, workload, resources, finding }) {
+  save({ name, program, workload, resources, finding, hasObjects }) {
     const { check, reason, severity, cause, causedBy, message, messageWithoutLog = message } = finding;
     const shown = { check, reason, severity, cause, causedBy, message: messageLabel(messageWithoutLog) };
-    return { name, program, workload: workload?.isGuess ? null : workload, resources, finding: shown };
+    return { name, program, workload: workload?.isGuess ? null : workload, resources, hasObjects, finding: shown };
   },
   restore(saved) {
     if (!hasFields(saved, { name: "string", program: "string" }) || !hasFields(saved["finding"], FINDING))
       return undefined;
     if (!Array.isArray(saved["resources"]) || !(saved["workload"] === null || isRecord(saved["workload"])))
       return undefined;
-    const { name, program, workload, resources, finding } = saved as unknown as FailingController;
+    const { name, program, workload, resources, finding, hasObjects } = saved as unknown as FailingController;
     const restored = controllerFinding(name, program, { ...finding, since: null, next: [] });
-    return { name, program, workload, resources, finding: restored };
+    return { name, program, workload, resources, hasObjects: hasObjects === true, finding: restored };
   },
 };

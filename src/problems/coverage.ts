@@ -26,10 +26,10 @@ export class Coverage {
   }
 
   isRefused(part: string, namespace: string): boolean {
-    return this.#gapsIn(part, namespace).some(({ isRefused }) => isRefused);
+    return [undefined, part].some((one) => this.#gapsIn(one, namespace).some(({ isRefused }) => isRefused));
   }
 
-  /** A subject without a namespace, such as a controller, is affected by a gap in any. */
+  /** A subject without a namespace is affected by a gap in any. */
   #gapsIn(part: string | undefined, namespace: string): readonly CoverageGap[] {
     const gaps = this.#gaps.get(part) ?? [];
     return namespace === "" ? gaps : gaps.filter((gap) => (gap.namespace ?? namespace) === namespace);

@@ -13,20 +13,20 @@ let stateDir;
 
 const wait = (minutes) => cluster.settle({ advance: minutes * 60_000 });
 
-function reconcile(namespace) {
+function reconcile(namespace, type = gadgets) {
   const ref = { namespace, name: "api" };
-  const body = { status: { observedGeneration: cluster.objects.get(gadgets, ref).metadata.generation } };
+  const body = { status: { observedGeneration: cluster.objects.get(type, ref).metadata.generation } };
   const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
-  return client.patch(gadgets, ref, { type: "merge", body }, { subresource: "status", fieldManager: "gadgetd" });
+  return client.patch(type, ref, { type: "merge", body }, { subresource: "status", fieldManager: "gadgetd" });
 }
 
-async function start() {
-  sidecar = await startSidecar(cluster, { thresholds, probeIntervalMs: 0, stateDir });
+async function start(namespaces = []) {
+  sidecar = await startSidecar(cluster, { thresholds, probeIntervalMs: 0, stateDir, namespaces });
 }
 
-async function row(query = "") {
+async function row(query = "", type = "gadgets.example.org") {
   const { controllers } = await sidecar.json(`/api/v1/controllers${query}`);
-  return controllers.find((one) => one.resources.includes("gadgets.example.org"));
+  return controllers.find((one) => one.resources.includes(type));
 }
 
 beforeEach(async () => {
@@ -127,6 +127,25 @@ describe("a controller's finding", () => {
     expect([finding.cause, finding.lastSeenAt]).toEqual(["webhook-failed", undefined]);
   });
 
+  it.each([
+    ["bank", null],
+    ["shop", expect.objectContaining({ lastSeenAt: expect.any(String) })],
+  ])("after a restart for only %s, whose type can't be read", async (namespace, finding) => {
+    await sidecar.stop();
+    cluster.faults.failRequests({ match: { resource: "gadgets" }, status: 500 });
+    await start([namespace]);
+    await wait(1);
+    expect((await row())?.finding ?? null).toEqual(finding);
+  });
+
+  it("is only listed for the namespace of its objects after a restart in an outage", async () => {
+    cluster.faults.unreachable(true);
+    await sidecar.stop();
+    await start();
+    await wait(1);
+    expect([(await row("?namespace=shop"))?.status, await row("?namespace=bank")]).toEqual(["warning", undefined]);
+  });
+
   it("expires a day after its type was forbidden", async () => {
     cluster.forbid({ resource: "gadgets" });
     cluster.faults.breakWatches(gadgets);
@@ -142,6 +161,24 @@ describe("a controller's finding", () => {
     await wait(2);
     expect(await row()).toBeUndefined();
   });
+});
+
+it("a type that is forbidden in one namespace doesn't hide a finding in another, or its repair", async () => {
+  await sidecar.stop();
+  const { deployments } = resources;
+  const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "main", image: "main" }] } };
+  const spec = { replicas: 0, selector: { matchLabels: { a: "b" } }, template };
+  cluster.objects.create(deployments, { metadata: { namespace: "shop", name: "api" }, spec });
+  await reconcile("shop", deployments);
+  cluster.forbid({ resource: "deployments", namespace: "bank" });
+  await start(["shop", "bank"]);
+  await wait(0.2);
+  cluster.objects.patch(deployments, "shop/api", { spec: { minReadySeconds: 3 } });
+  await wait(10);
+  expect((await row("", "deployments.apps")).why).toMatch(/^No response(?!.*last seen)/);
+  await reconcile("shop", deployments);
+  await wait(0.1);
+  expect((await row("", "deployments.apps")).finding).toBeNull();
 });
 
 it("a sidecar that is still listing a discovered type isn't fine", async () => {

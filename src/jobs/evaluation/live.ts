@@ -118,6 +118,7 @@ export class LiveEvaluation implements JobsEvaluation {
   /** A Job has only been seen once it has been evaluated, which takes its pods and its lookups too. */
   #coverage(): Coverage {
     const { gaps } = this.#source.unread();
+    const seen = new Coverage(gaps);
     const unevaluated = this.#evaluators.flatMap((evaluator) => {
       const { namespace, group, evaluation } = evaluator;
       if (this.#evaluated.has(evaluator)) return [];
@@ -126,7 +127,7 @@ export class LiveEvaluation implements JobsEvaluation {
       );
       const isWaiting = (evaluation.jobs?.withoutResult().length ?? 0) > 0 || evaluator.owners?.isBusy === true;
       if (!caches.every((cache) => cache.hasSynced()) || !hasEvaluatedFirstLists(evaluator) || isWaiting)
-        return { namespace };
+        return { namespace, isRefused: seen.isRefused("pods", namespace ?? "") };
       this.#evaluated.add(evaluator);
       return [];
     });

@@ -299,3 +299,18 @@ describe("many failing objects", () => {
     expect(await series("object_alert_info")).toEqual([expect.stringContaining(" and 3 more")]);
   });
 });
+
+it.each([
+  ["shop", 1],
+  ["bank", 0],
+])("after a restart for only %s and without the permission, %i objects of shop are failing", async (name, count) => {
+  const stateDir = folderOf({});
+  set("shop/api", "False/NotFound");
+  await start({ stateDir });
+  await wait(15);
+  await sidecar.stop();
+  cluster.forbid({ resource: "widgets" });
+  await start({ stateDir, namespaces: [name] });
+  await wait(1);
+  expect((await sidecar.json("/api/v1/controllers")).failingObjects).toHaveLength(count);
+});

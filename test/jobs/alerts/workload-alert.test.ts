@@ -17,7 +17,7 @@ it.each([
   expect(savedAlert.restore({ ...alert, restored }) !== undefined).toBe(isRestored);
 });
 
-it("a restored alert lasts while the pods that showed it can't be listed", async () => {
+it("a restored alert lasts while its pods can't be listed, but only for a day if they're forbidden", async () => {
   await using cluster = await EmbeddedCluster.start();
   const { uid } = cluster.objects.create(resources.jobs, {
     metadata: { name: "export" },
@@ -38,6 +38,10 @@ it("a restored alert lasts while the pods that showed it can't be listed", async
     return /^stalewatch_finding_alert_since.*image-pull/m.test((await sidecar.get("metrics", "/metrics")).body);
   };
   expect(await hasAlert(20)).toBe(true);
-  cluster.faults.failRequests({ match: { resource: "pods" }, status: 500 });
+  const fault = cluster.faults.failRequests({ match: { resource: "pods" }, status: 500 });
+  await cluster.settle({ advance: 25 * 3_600_000 });
   expect(await hasAlert(10)).toBe(true);
+  fault.stop();
+  cluster.forbid({ resource: "pods" });
+  expect(await hasAlert(1)).toBe(false);
 });
