@@ -56,13 +56,15 @@ function matchingPart(page: Pick<Page, "view">, group: PageFailingGroup): PageFa
   return { ...group, objects, count: objects.length + (group.omittedMatches ?? 0) };
 }
 
+const UNSEEN = "It can't be checked right now, and nothing has shown a repair.";
+
 function summaryOf({ kind, count, reason, state, objects: [first] }: PageFailingGroup): Summary {
   const subject = count === 1 && first ? `${kind} ${nameOf(first)}` : pluralize(count, `${kind} object`);
   const verb = state === "unknown" ? "may be" : count === 1 ? "is" : "are";
   return {
     tone: state === "critical" ? state : "warning",
     headline: `${subject} ${verb} failing: ${reason}`,
-    why: [first?.message, first?.lastSeenAt && `(last seen at ${first.lastSeenAt})`].filter(Boolean).join(" "),
+    why: first?.lastSeenAt ? UNSEEN : (first?.message ?? ""),
     next: first?.next[0],
     since: first?.since ?? null,
     more: () => html`<a href="?show=${ID}">All failing objects</a>`,
