@@ -1,10 +1,12 @@
-import { unlessAborted } from "../base/index.ts";
+import { type Clock, Deadline, unlessAborted } from "../base/index.ts";
 
 interface Waiter {
   readonly condition: () => boolean;
   readonly resolve: () => void;
   readonly reject: (reason: unknown) => void;
 }
+
+const TIME_IS_UP: Error = new Error("the time is up");
 
 /** Lets callers wait for a condition of a cache. Conditions are checked once per batch of changes, not once per event. */
 export class CacheConditions {
@@ -24,6 +26,17 @@ export class CacheConditions {
     } finally {
       this.#waiters.delete(waiter);
     }
+  }
+
+  /** Waits until the monotonic time `until` at most, and returns whether the condition holds then. Never rejects. */
+  async waitUntil(condition: () => boolean, until: number, clock: Clock, signal?: AbortSignal): Promise<boolean> {
+    // Node may fire a timer a little early.
+    while (!condition() && clock.monotonic() < until) {
+      using deadline = new Deadline(clock, signal).set(Math.ceil(until - clock.monotonic()), () => TIME_IS_UP);
+      await this.wait(condition, deadline.signal).catch(() => undefined);
+      if (!deadline.hasPassed) break;
+    }
+    return condition();
   }
 
   check(): void {

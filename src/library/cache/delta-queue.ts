@@ -121,7 +121,7 @@ export class DeltaQueue<T extends KubeObject> {
   }
 
   #applyBatch(): void {
-    const { clock, latency, conditions } = this.#options;
+    const { clock, latency, pendingWrites, conditions } = this.#options;
     const startedAt = clock.monotonic();
     for (let steps = 0; steps < STEPS_PER_TURN && this.size > 0; steps += 1) {
       if (steps % STEPS_PER_CHECK === STEPS_PER_CHECK - 1 && clock.monotonic() - startedAt > TURN_MS) break;
@@ -129,6 +129,7 @@ export class DeltaQueue<T extends KubeObject> {
       else if (this.#steps.next().done === true) this.#steps = undefined;
     }
     latency.observe((clock.monotonic() - startedAt) / 1_000);
+    pendingWrites.settle();
     conditions.check();
   }
 

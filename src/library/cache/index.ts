@@ -2,7 +2,8 @@
 //
 // Start by following a watch event through reflector.ts, sink.ts, delta-queue.ts, store.ts and event-handlers.ts, which
 // informer.ts connects. reflector-states.ts has a watch's states and transitions. watch-renewals.ts replaces a silent
-// watch, and audit.ts finds lost events. pending-writes.ts and overlay.ts let reads see what the process has written.
+// watch, and audit.ts finds lost events. pending-writes.ts is the table of the process's own writes, and
+// overlay.ts lets reads see them.
 export type {
   HandlerRegistration,
   InformerEvent,
@@ -30,7 +31,8 @@ export {
   listFailures,
   reasonOf,
 } from "./metrics.ts";
-export type { SentWrite } from "./pending-writes.ts";
+export type { Holder, OwnWrite, WriteOutcome } from "./own-write.ts";
+export { READ_WAIT_LIMIT_MS } from "./read-back.ts";
 export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
 export type { Draft, Sink } from "./sink.ts";

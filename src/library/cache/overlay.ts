@@ -1,8 +1,8 @@
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "../kube/index.ts";
 import type { Lister, Owner } from "./api.ts";
 import type { Index } from "./indexes.ts";
-import type { PendingWrites } from "./pending-writes.ts";
 import type { Store } from "./store.ts";
+import type { WriteResults } from "./write-results.ts";
 
 type Objects<T extends KubeObject> = readonly DeepReadonly<T>[];
 
@@ -15,11 +15,11 @@ type Objects<T extends KubeObject> = readonly DeepReadonly<T>[];
  */
 export class Overlay<T extends KubeObject> implements Lister<T> {
   readonly #store: Store<T>;
-  readonly #pending: PendingWrites<T>;
+  readonly #pending: WriteResults<T>;
   readonly #onCorrected: (() => void) | undefined;
 
   /** `onCorrected` is called for each read whose result differs from the store's. */
-  constructor(store: Store<T>, pending: PendingWrites<T>, onCorrected?: () => void) {
+  constructor(store: Store<T>, pending: WriteResults<T>, onCorrected?: () => void) {
     this.#store = store;
     this.#pending = pending;
     this.#onCorrected = onCorrected;

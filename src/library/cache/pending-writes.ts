@@ -1,299 +1,283 @@
-import type { Clock } from "../base/index.ts";
 import {
   compareVersions,
   type DeepReadonly,
-  isComparableVersion,
-  JsonObjects,
   keyOf,
   type KubeObject,
-  type ObjectRef,
   refOf,
   type RemovedObject,
   type Resource,
-  type Scope,
-  type WatchEvent,
 } from "../kube/index.ts";
-import { Store } from "./store.ts";
-import { effectsOn } from "./write-responses.ts";
+import { type Arrival, deletionOf, type Holder, type Metadata, type OwnWrite, type WriteOutcome } from "./own-write.ts";
+import { type CacheSelection, isBound, selectionOf } from "./write-responses.ts";
+import { MAX_PENDING_WRITES, type ReadObject, WriteResults, type WriteResultsOptions } from "./write-results.ts";
 
-/** Limits entries and tombstones separately. At 100 writes a second, a stalled cache relists before it gets there. */
-export const MAX_PENDING_WRITES = 10_000;
-/** The total length of the responses as JSON. An object may have over a megabyte. */
-export const MAX_PENDING_BYTES: number = 32 * 1024 * 1024;
-/** A late watch may still add a deleted object to the cache. One that is later than this counts as stalled. */
-const TOMBSTONE_MS = 120_000;
-/** How long we contradict a cache that has moved on, if no audit or list says which of us is right. */
-const MAX_DISPUTE_MS = 600_000;
-
-/** Its string tables take half a megabyte, so all caches share it, and a process that never writes has none. */
-let decoder: JsonObjects | undefined;
-
-export interface PendingWritesOptions<T extends KubeObject> {
-  readonly store: Store<T>;
-  readonly resource: Resource<T>;
-  readonly scope: Scope;
-  /** Applies the cache's transform. */
-  readonly validate: (event: WatchEvent<T>) => WatchEvent<T> | undefined;
-  readonly clock: Clock;
-}
-
-/** A write that has been sent. Report its response, if it succeeds, and dispose of it in any case. */
-export interface SentWrite extends Disposable {
-  /** `resource` is what was written, which may be another version of the cached type, or a subresource. */
-  stored(resource: Resource, response: KubeObject): void;
-  removed(ref: ObjectRef, removed: RemovedObject): void;
-}
-
-/** What is under a key at a version that the cache hasn't shown yet. */
-interface Entry<T extends KubeObject> {
-  readonly version: string;
-  /** Undefined if the cache will have no object there. */
-  readonly object: DeepReadonly<T> | undefined;
-  readonly bytes: number;
-  /** The wall time at which we noticed that the cache had passed this version without its event. */
-  disputedAt?: number;
-}
-
-interface Tombstone {
-  readonly key: string;
-  /** The wall time of the response. */
-  readonly at: number;
-  /** The cache's version when it should have dropped the object long ago. */
-  overdueVersion?: string;
-}
-
-/** An event can arrive before the response to its write, and a deletion leaves nothing in the store to compare with. */
-interface Flight {
-  /** Undefined if the API server generates the name. */
-  readonly key: string | undefined;
-  /** The UID that reads showed under that key when the write was sent. */
-  readonly shownUid: string | undefined;
-  /** The deletions that the cache has applied since, by key. */
-  readonly deleted: Map<string, DeepReadonly<KubeObject>["metadata"]>;
-}
+const NO_ARRIVAL: Arrival = { version: "", isCertain: false };
+const NONE: readonly OwnWrite[] = [];
 
 /**
- * Keeps the responses to this process's writes until one cache contains them. overlay.ts combines both for readers.
+ * The table of this process's writes that one cache doesn't contain yet. own-write.ts has the states of a row.
  *
- * Suppose that we create a Job, and the response has version 110 while the cache is at 100. The Job gets an entry, which
- * ends with an event for its key or a list at version 110 or later. If the cache passes 110 without either, the event
- * was lost, so the entry stays until a relist or an audit settles the matter (see `review`).
+ * Suppose that a reconcile creates a Job, and the response has version 110 while the cache is at 100. The write is now
+ * `shown`, because reads find its result in `results`. The gate looks it up by the reconciled object, and the age of
+ * the oldest row is the cache's lag. Once the cache reaches 110, the write is `seen` and leaves the table.
  *
- * The response to a delete usually has no version, so it leaves a tombstone with the object's UID. That hides no other
- * object with the same name, and ends with the deletion's event.
- *
- * An etcd restore ends everything. Beyond the limits, or if a response doesn't say what the cache will hold, nothing is
- * kept, and `shows` tells the caller to wait for the cache instead.
+ * An etcd restore empties the table. If it's full, it only takes writes that the gate has to wait for, which can only
+ * understate the lag.
  */
 export class PendingWrites<T extends KubeObject> {
-  /** The objects of the entries, with the same indexes as a cache. */
-  readonly objects: Store<T> = new Store();
-  readonly #options: PendingWritesOptions<T>;
-  readonly #entries: Map<string, Entry<T>> = new Map();
-  /** By UID, oldest first. */
-  readonly #tombstones: Map<string, Tombstone> = new Map();
-  readonly #flights: Set<Flight> = new Set();
-  #effectOf: ReturnType<typeof effectsOn> | undefined;
-  #bytes = 0;
-  #listedVersion = "";
+  readonly results: WriteResults<T>;
+  /** Called after each batch of changes, with the writes that have arrived in order. */
+  onSettled: ((seen: readonly OwnWrite[]) => void) | undefined;
+  readonly #options: WriteResultsOptions<T>;
+  readonly #sent: Set<OwnWrite> = new Set();
+  /** All rows that are past `sent`, oldest first. The next three are indexes. */
+  readonly #rows: Set<OwnWrite> = new Set();
+  readonly #answered: Set<OwnWrite> = new Set();
+  readonly #byHolder: Map<string, Set<OwnWrite>> = new Map();
+  readonly #latestByKey: Map<string | undefined, OwnWrite> = new Map();
+  #selection: CacheSelection | undefined;
 
-  constructor(options: PendingWritesOptions<T>) {
+  constructor(options: WriteResultsOptions<T>) {
     this.#options = options;
+    this.results = new WriteResults(options);
   }
 
-  get isEmpty(): boolean {
-    return this.#entries.size === 0 && this.#tombstones.size === 0;
+  /** The oldest write that the cache must receive. */
+  get oldest(): OwnWrite | undefined {
+    for (const write of this.#rows) if (write.arrival.isCertain) return write;
+    return undefined;
   }
 
-  /** The newest version of an entry, or "". */
-  get newestVersion(): string {
-    return this.#entries.values().reduce((newest, { version }) => (isAtLeast(newest, version) ? newest : version), "");
+  /** The writes that the cache must receive: all of them, or only those that reads don't show. */
+  missing({ withShown }: { withShown: boolean }): readonly OwnWrite[] {
+    const rows = withShown ? this.#rows : this.#answered;
+    return rows.size === 0 ? NONE : [...rows].filter(({ arrival }) => arrival.isCertain);
   }
 
-  /** Returns what a read shows under a key, given what the store has there. */
-  resolve(key: string, cached: DeepReadonly<T> | undefined): DeepReadonly<T> | undefined {
-    const entry = this.#entries.get(key);
-    if (entry) return entry.object;
-    return cached && this.#tombstones.has(cached.metadata.uid) ? undefined : cached;
+  /** Without a `uid`, this covers every object that has had the holder's key. */
+  heldBy(id: string, uid?: string): readonly OwnWrite[] {
+    const rows = this.#byHolder.get(id);
+    if (!rows) return NONE;
+    const isHolder = (holder: Holder): boolean => holder.id === id && (uid ?? holder.uid) === holder.uid;
+    return [...rows].filter(({ holders }) => holders.some(isHolder));
   }
 
-  /** Whether reads reflect the write that returned this metadata. */
-  shows(written: DeepReadonly<KubeObject>["metadata"]): boolean {
-    const { uid, resourceVersion } = written;
-    if (this.#tombstones.has(uid) || this.#options.store.hasReached(resourceVersion)) return true;
-    return isAtLeast(this.#entries.get(keyOf(written))?.version, resourceVersion);
+  /** Call this when the holder has been deleted. */
+  release(id: string, uid?: string): void {
+    for (const write of this.heldBy(id, uid)) {
+      this.#unhold(write, id);
+      write.holders = write.holders.filter((holder) => holder.id !== id);
+      if (write.state === "unknown" && write.holders.length === 0) this.#end(write);
+    }
   }
 
-  /** Call this right before a write is sent. */
-  send(key: string | undefined): SentWrite {
-    const shown = key === undefined ? undefined : this.resolve(key, this.#options.store.peek(refOf(key)));
-    const flight: Flight = { key, shownUid: shown?.metadata.uid, deleted: new Map() };
-    this.#flights.add(flight);
-    return {
-      stored: (resource, response) => this.#stored(flight, resource, response),
-      removed: (ref, removed) => this.#removed(flight, keyOf(ref), removed),
-      [Symbol.dispose]: () => void this.#flights.delete(flight),
-    };
+  /** Whether the cache contains the write. It's then `seen`. */
+  hasArrived(write: OwnWrite): boolean {
+    if ((write.state === "answered" || write.state === "shown") && this.#contains(write)) this.#end(write);
+    return write.state === "seen";
+  }
+
+  /** Call this right before a request is sent, and `finish` after it, however it has ended. */
+  send(controller: string, key: string | undefined): OwnWrite {
+    const shownUid = key === undefined ? undefined : this.results.resolve(key, this.#cached(key))?.metadata.uid;
+    const write: OwnWrite = { state: "sent", controller, key, at: 0, arrival: NO_ARRIVAL, holders: [], shownUid };
+    this.#sent.add(write);
+    return write;
+  }
+
+  finish(write: OwnWrite): void {
+    this.#sent.delete(write);
+    write.deleted = undefined;
+  }
+
+  /** Returns one row for each object that the request has changed in this cache. Some may be `seen` already. */
+  answer(write: OwnWrite, outcome: WriteOutcome, holders: readonly Holder[]): readonly OwnWrite[] {
+    write.at = this.#options.clock.monotonic();
+    write.holders = holders;
+    switch (outcome.type) {
+      case "stored":
+        return this.#stored(write, outcome.resource, outcome.object);
+      case "versioned":
+      case "scaled":
+        write.key = keyOf(outcome.metadata);
+        return this.#add(write, this.#changeOf(outcome.metadata, this.#selected.holdsAll));
+      case "removed":
+        return this.#removed(write, outcome.removed);
+      case "absent":
+        return write.shownUid ? this.#removed(write, {}) : NONE;
+      case "evicted":
+        return this.#add(write, write.shownUid ? deletionOf(write.shownUid, "terminating") : neverShown());
+      case "bound":
+        return this.#add(write, write.shownUid ? { ...NO_ARRIVAL, isShownBy: isBound } : neverShown());
+      case "collection":
+        return outcome.deleted.flatMap((metadata) => this.#deletedInCollection(write, metadata));
+      default:
+        return this.#unknown(write);
+    }
+  }
+
+  /** Takes the version of a consistent read after an `unknown` write. A cache that has reached it has the write, if there was one. */
+  confirm(write: OwnWrite, version: string): void {
+    if (write.state !== "unknown") return;
+    write.arrival = { version, isCertain: false };
+    this.#setState(write, "answered");
+  }
+
+  /** Takes what a consistent list at `version` has under the key of an `answered` write. `list` is the row of that request. */
+  readBack(write: OwnWrite, list: OwnWrite, found: ReadObject<T> | undefined, version: string): void {
+    const { key = "" } = write;
+    if (!this.results.read(list, key, found, version) || write.state !== "answered") return;
+    // Unlike the response, the list tells exactly which event the cache is missing.
+    write.arrival = found
+      ? { version: found.object.metadata.resourceVersion, isCertain: true }
+      : { ...write.arrival, isShownBy: (cached) => !cached || isAfter(cached.metadata.resourceVersion, version) };
+    this.#setState(write, "shown");
+  }
+
+  /** Call this if a read-back has failed. A write that the watch can't confirm either is as good as `unknown`. */
+  cannotReadBack(write: OwnWrite): void {
+    if (write.state !== "answered" || write.arrival.isCertain) return;
+    if (write.holders.length > 0) this.#setState(write, "unknown");
+    else this.#end(write);
   }
 
   /** Call this when a watch event has changed the store, before any handler runs. */
-  applied(metadata: DeepReadonly<KubeObject>["metadata"], isDeleted: boolean): void {
-    if (this.isEmpty && this.#flights.size === 0) return;
+  applied(metadata: Metadata, isDeleted: boolean): void {
+    if (this.results.isEmpty && this.#sent.size === 0) return;
     const key = keyOf(metadata);
-    const entry = this.#entries.get(key);
-    if (entry && isAtLeast(metadata.resourceVersion, entry.version)) this.#drop(key);
+    this.results.applied(key, metadata, isDeleted);
     if (!isDeleted) return;
-    if (!this.#hasSelectors) this.#tombstones.delete(metadata.uid);
-    for (const flight of this.#flights) if ((flight.key ?? key) === key) flight.deleted.set(key, metadata);
+    for (const write of this.#sent) if ((write.key ?? key) === key) (write.deleted ??= new Map()).set(key, metadata);
   }
 
   /** Call this when a list has replaced the contents of the store. `rewind` means that etcd was restored. */
   listed(rewind: boolean): void {
-    this.#listedVersion = this.#options.store.version;
-    for (const [key, { version }] of this.#entries)
-      if (rewind || compareVersions(this.#listedVersion, version) !== -1) this.#drop(key);
+    this.results.listed(rewind);
     if (!rewind) return;
-    this.#tombstones.clear();
-    for (const { deleted } of this.#flights) deleted.clear();
+    for (const write of this.#sent) write.deleted = undefined;
+    for (const write of this.#rows) this.#end(write);
   }
 
-  /**
-   * Drops what no event will end. Call it every half minute. `verifiedAt` is the wall time of the last clean audit.
-   * Returns true if the cache seems to have lost an event, which an audit should look into.
-   */
-  review(verifiedAt: number = Number.NEGATIVE_INFINITY): boolean {
-    const now = this.#options.clock.now();
-    return [this.#reviewEntries(now, verifiedAt), this.#reviewTombstones(now)].includes(true);
-  }
-
-  #reviewEntries(now: number, verifiedAt: number): boolean {
-    const { store } = this.#options;
-    let isDisputed = false;
-    for (const [key, entry] of this.#entries) {
-      if (!store.hasReached(entry.version)) continue;
-      entry.disputedAt ??= now;
-      const agrees = !entry.object && !store.peek(refOf(key));
-      if (agrees || verifiedAt >= entry.disputedAt || now - entry.disputedAt >= MAX_DISPUTE_MS) this.#drop(key);
-      else isDisputed = true;
+  /** Call this after each batch of changes. Events arrive in order, so it stops at the first one that's still missing. */
+  settle(): void {
+    if (!this.onSettled && this.#rows.size === 0) return;
+    const seen: OwnWrite[] = [];
+    for (const write of this.#rows) {
+      if (this.hasArrived(write)) seen.push(write);
+      else if (write.arrival.isCertain) break;
     }
-    return isDisputed;
+    this.onSettled?.(seen);
   }
 
-  #reviewTombstones(now: number): boolean {
-    const { store } = this.#options;
-    let isDisputed = false;
-    for (const [uid, tombstone] of this.#tombstones) {
-      if (now - tombstone.at < TOMBSTONE_MS) break;
-      tombstone.overdueVersion ??= store.version;
-      const hasMoved = tombstone.overdueVersion !== store.version;
-      if (!this.#isNeeded(uid, tombstone) || (hasMoved && now - tombstone.at >= MAX_DISPUTE_MS))
-        this.#tombstones.delete(uid);
-      else isDisputed ||= hasMoved;
-    }
-    return isDisputed;
+  get #selected(): CacheSelection {
+    return (this.#selection ??= selectionOf(this.#options.resource, this.#options.scope));
   }
 
-  /** With a selector, a DELETED event may only mean that the object has left the selection, and a later one may add it again. */
-  get #hasSelectors(): boolean {
-    const { labelSelector, fieldSelector } = this.#options.scope;
-    return Boolean(labelSelector || fieldSelector);
+  #cached(key: string): DeepReadonly<T> | undefined {
+    return this.#options.store.peek(refOf(key));
   }
 
-  #isNeeded(uid: string, { key }: Tombstone): boolean {
-    return this.#entries.has(key) || this.#options.store.peek(refOf(key))?.metadata.uid === uid;
+  #contains({ key = "", arrival: { version, isShownBy } }: OwnWrite): boolean {
+    return !isAfter(version, this.#options.store.version) && (isShownBy?.(this.#cached(key)) ?? true);
   }
 
-  #stored(flight: Flight, resource: Resource, response: KubeObject): void {
-    const { metadata } = response;
+  #stored(write: OwnWrite, resource: Resource, object: KubeObject): readonly OwnWrite[] {
+    const { metadata } = object;
+    const key = (write.key = keyOf(metadata));
+    const effect = this.#selected.effectOf(resource, object);
+    const isShown = this.results.stored(write, key, effect, object);
+    if (effect === "unselected" && !this.#mayHold(key)) return NONE;
+    const isSelected = effect === "stored" || (effect !== "unselected" && !this.#options.scope.fieldSelector);
+    const change = this.#changeOf(metadata, isSelected);
+    // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
+    const isFinalized = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length;
+    const arrival = isFinalized
+      ? deletionOf(metadata.uid, "finalized", change.isCertain ? change.version : "")
+      : change;
+    return this.#add(write, arrival, isShown);
+  }
+
+  /** Whatever the selectors are, an object that the cache has is either updated or removed. */
+  #changeOf(metadata: Metadata, isSelected: boolean): Arrival {
+    const { resourceVersion: version } = metadata;
+    if (isSelected || !this.#cached(keyOf(metadata))) return { version, isCertain: isSelected };
+    // An earlier event may remove it, and then this write has none.
+    const isShownBy = (cached: DeepReadonly<KubeObject> | undefined): boolean =>
+      !cached || !isAfter(version, this.#options.store.version);
+    return { version: "", isShownBy, isCertain: true };
+  }
+
+  #mayHold(key: string): boolean {
+    return this.#latestByKey.has(key) || this.#cached(key) !== undefined;
+  }
+
+  #removed(write: OwnWrite, removed: Partial<RemovedObject>): readonly OwnWrite[] {
+    const uid = write.shownUid ?? removed.uid;
+    if (!uid) return this.#unknown(write);
+    const isShown = this.results.removed(write, write.key ?? "", { ...removed, uid: removed.uid ?? uid });
+    return this.#add(write, deletionOf(uid, "gone"), isShown);
+  }
+
+  #deletedInCollection(request: OwnWrite, metadata: Metadata): readonly OwnWrite[] {
     const key = keyOf(metadata);
-    this.#effectOf ??= effectsOn(this.#options.resource, this.#options.scope);
-    const effect = this.#effectOf(resource, response);
-    if (effect === "removed") return this.#removed(flight, key, metadata);
-    if (effect === "unknown" || !this.#isNews(flight, key, metadata.resourceVersion)) return;
-    if (effect === "unselected" || this.#tombstones.has(metadata.uid)) return this.#hide(key, metadata.resourceVersion);
-    // This also copies the response, which the caller may change.
-    const json = JSON.stringify(response);
-    if (!this.#hasRoom(key, json.length)) return;
-    const event = this.#decode(json);
-    if (!event || event.type === "BOOKMARK" || !event.object) return;
-    const object = deepFreeze(event.object) as DeepReadonly<T>;
-    this.#set(key, { version: metadata.resourceVersion, object, bytes: json.length });
-    this.objects.put(object, event.type === "UNDECODABLE" ? event.why : undefined);
+    if (!this.#selected.matchesLabels(metadata.labels) && !this.#mayHold(key)) return NONE;
+    // The absence of an object proves its deletion only in a cache that has seen the object.
+    const arrival = deletionOf(metadata.uid, "terminating", metadata.resourceVersion);
+    const isCertain = this.#selected.holdsAll || this.#cached(key) !== undefined;
+    return this.#add({ ...request, key, deleted: undefined }, { ...arrival, isCertain });
   }
 
-  /** Returns the event that the watch will deliver for this object. */
-  #decode(json: string): WatchEvent<T> | undefined {
-    const { resource, validate } = this.#options;
-    const read = (decoder ??= new JsonObjects()).read(resource, JSON.parse(json));
-    return validate("why" in read ? { type: "UNDECODABLE", change: "ADDED", ...read } : { type: "ADDED", ...read });
+  #unknown(write: OwnWrite): readonly OwnWrite[] {
+    if (write.holders.length === 0) return NONE;
+    write.state = "unknown";
+    this.#insert(write);
+    return [write];
   }
 
-  #removed(flight: Flight, key: string, { uid, resourceVersion = "" }: RemovedObject): void {
-    const { store } = this.#options;
-    if (store.version !== "" && !isComparableVersion(store.version)) return;
-    if (this.#isNews(flight, key, resourceVersion)) this.#hide(key, resourceVersion);
-    const reported = this.#hasSelectors ? undefined : flight.deleted.get(key)?.uid;
-    // If the name belonged to another object before the request, that one is gone too.
-    for (const gone of new Set([uid, flight.shownUid])) if (gone && gone !== reported) this.#bury(key, gone);
+  #add(write: OwnWrite, arrival: Arrival, isShown: boolean = false): readonly OwnWrite[] {
+    // Until the cache has an object that we've just created, its absence proves nothing.
+    const earlier = this.#latestByKey.get(write.key)?.arrival;
+    const follows = earlier?.isCertain && earlier.version && !arrival.version;
+    write.arrival = follows ? { ...arrival, version: earlier.version } : arrival;
+    if (this.#contains(write)) return [Object.assign(write, { state: "seen" })];
+    const isNeeded = !isShown && write.holders.length > 0;
+    if (!isNeeded && this.#rows.size >= 2 * MAX_PENDING_WRITES) return NONE;
+    this.#setState(write, isShown ? "shown" : "answered");
+    this.#insert(write);
+    this.#latestByKey.set(write.key, write);
+    return [write];
   }
 
-  #bury(key: string, uid: string): void {
-    const [oldest] = this.#tombstones;
-    if (oldest && this.#tombstones.size >= MAX_PENDING_WRITES) {
-      if (this.#isNeeded(...oldest)) return;
-      this.#tombstones.delete(oldest[0]);
-    }
-    if (!this.#tombstones.has(uid)) this.#tombstones.set(uid, { key, at: this.#options.clock.now() });
-    const entry = this.#entries.get(key);
-    if (entry?.object?.metadata.uid === uid) this.#set(key, { version: entry.version, object: undefined, bytes: 0 });
+  #insert(write: OwnWrite): void {
+    this.#rows.add(write);
+    for (const { id } of write.holders) this.#byHolder.getOrInsertComputed(id, () => new Set()).add(write);
   }
 
-  #hide(key: string, version: string): void {
-    const { store } = this.#options;
-    if (store.hasReached(version) && !store.peek(refOf(key))) this.#drop(key);
-    else if (this.#hasRoom(key, 0)) this.#set(key, { version, object: undefined, bytes: 0 });
+  #setState(write: OwnWrite, state: OwnWrite["state"]): void {
+    write.state = state;
+    if (state === "answered") this.#answered.add(write);
+    else this.#answered.delete(write);
   }
 
-  /** Whether the state at this version is newer than anything that we know about the key. False if versions have no order. */
-  #isNews({ deleted }: Flight, key: string, version: string): boolean {
-    const known = [
-      this.#listedVersion,
-      this.#options.store.peek(refOf(key))?.metadata.resourceVersion,
-      deleted.get(key)?.resourceVersion,
-      this.#entries.get(key)?.version,
-    ];
-    return isComparableVersion(version) && known.every((other) => !other || compareVersions(other, version) === -1);
+  #end(write: OwnWrite): void {
+    this.#setState(write, "seen");
+    this.#rows.delete(write);
+    for (const { id } of write.holders) this.#unhold(write, id);
+    if (this.#latestByKey.get(write.key) === write) this.#latestByKey.delete(write.key);
   }
 
-  #hasRoom(key: string, bytes: number): boolean {
-    const replaced = this.#entries.get(key);
-    if (!replaced && this.#entries.size >= MAX_PENDING_WRITES) return false;
-    return this.#bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES;
-  }
-
-  #set(key: string, entry: Entry<T>): void {
-    this.#drop(key);
-    this.#entries.set(key, entry);
-    this.#bytes += entry.bytes;
-  }
-
-  #drop(key: string): void {
-    const entry = this.#entries.get(key);
-    if (!entry) return;
-    this.#entries.delete(key);
-    this.#bytes -= entry.bytes;
-    if (entry.object) this.objects.remove(entry.object.metadata, "");
+  #unhold(write: OwnWrite, id: string): void {
+    const rows = this.#byHolder.get(id);
+    if (rows?.delete(write) && rows.size === 0) this.#byHolder.delete(id);
   }
 }
 
-function isAtLeast(version: string | undefined, other: string): boolean {
-  const order = compareVersions(version ?? "", other);
-  return order === 0 || order === 1;
+/** For a write to an object that reads don't show yet, if the response has neither its UID nor a version. */
+function neverShown(): Arrival {
+  return { ...NO_ARRIVAL, isShownBy: () => false };
 }
 
-/** All readers share a pending object, so none may change it. A copy for each read would make lists slow. */
-function deepFreeze<V>(value: V): V {
-  if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
-  for (const part of Object.values(value)) deepFreeze(part);
-  return Object.freeze(value);
+/** False if the versions can't be compared. */
+function isAfter(version: string, other: string): boolean {
+  return compareVersions(version, other) === 1;
 }

@@ -130,6 +130,7 @@ export class Reflector<T extends KubeObject> {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),
       // A slow list must not be followed by another one for the same proof.
       relist: (reason) => this.state !== "listing" && this.relist(reason),
+      missedChange: () => renewals.missedChange(contents().version),
       auditSoon: () => renewals.auditSoon(),
       hasOvertakenWatch: () => this.#hasOvertakenWatch || this.#isUnwatchable,
     };

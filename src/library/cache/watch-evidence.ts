@@ -33,6 +33,8 @@ export interface WatchSource {
   evidence(): WatchEvidence;
   /** Like `Informer.relist`, but does nothing during a list. */
   relist(reason: RelistRequest): boolean;
+  /** Call this before a relist that will bring a change which no watch has delivered. Trials then test whether a new one would. */
+  missedChange(): void;
   /** Starts an audit early, if its budget allows. */
   auditSoon(): void;
   /** Returns true if its last list was only meant to overtake a late or silent watch. What such a list finds isn't lost, just not delivered yet. */

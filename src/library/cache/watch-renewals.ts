@@ -120,6 +120,10 @@ export class WatchRenewals<T extends KubeObject> {
    * watches start here, and still work after the cache's own version has expired.
    */
   #trialVersion: string | undefined;
+  /** A version after which there's a change that no watch has delivered, until one delivers anything. See `#replay`. */
+  #replayVersion: string | undefined;
+  /** Set during a replay. */
+  #replaying: AbortController | undefined;
   /** When the cache's version last changed, or its watch was opened (monotonic time). */
   #movedAt = 0;
   /** How many trials in a row were dead. Any delivery resets it, and so does a watch that the API server ends. */
@@ -154,6 +158,10 @@ export class WatchRenewals<T extends KubeObject> {
     this.#audit.listed(version);
     this.#expiredVersion = undefined;
     this.#moved();
+  }
+
+  missedChange(afterVersion: string): void {
+    this.#replayVersion = afterVersion;
   }
 
   auditSoon(): void {
@@ -206,6 +214,7 @@ export class WatchRenewals<T extends KubeObject> {
   }
 
   stop(): void {
+    this.#replaying?.abort();
     this.#timers?.trial.stop();
     this.#timers?.quiet.stop();
     this.#audit.stop();
@@ -244,6 +253,7 @@ export class WatchRenewals<T extends KubeObject> {
     this.#sendsBookmarks ||= events.some(({ type }) => type === "BOOKMARK");
     if (this.#sendsBookmarks) this.#audit.noteBookmark();
     this.#deliveredAt = this.#now;
+    this.#replayVersion = undefined;
     this.#deadWatches = 0;
   }
 
@@ -326,6 +336,22 @@ export class WatchRenewals<T extends KubeObject> {
     if (sign !== "end") return;
     this.#noteEnd();
     this.#failures.clear();
+    void this.#replay();
+  }
+
+  /**
+   * Finds out whether a stall is over in an idle cluster, where even a healthy watch delivers nothing. An empty trial proves
+   * nothing, because a stuck API server ends those on time too. So we ask for the change that went missing once more.
+   */
+  async #replay(): Promise<void> {
+    const resourceVersion = this.#replayVersion;
+    if (resourceVersion === undefined || this.#replaying) return;
+    const replaying = (this.#replaying = new AbortController());
+    const { sign } = await this.#try({ resourceVersion, ...TRIAL }, TRIAL_LIMIT_MS, replaying.signal);
+    replaying.abort();
+    this.#replaying = undefined;
+    if (sign === "change") this.#noteDelivery([]);
+    else if (sign === "expired") this.#replayVersion = undefined;
   }
 
   #noteDead(isOpen: boolean): void {

@@ -1,11 +1,13 @@
 // Works out what the response to a write says about the contents of a cache.
 //
 // Suppose that a cache selects `app=shop`, and a patch removes that label. The response has the whole object, so we know
-// that the cache will drop it. The response to a change of its scale has neither labels nor spec, and says nothing.
+// that the cache will drop it. A response in another API version may have other fields, and says nothing.
 import { isRecord } from "../base/index.ts";
 import {
+  type DeepReadonly,
   type FieldRequirement,
   type KubeObject,
+  type LabelMatcher,
   parseFieldSelector,
   parseLabelSelector,
   type Resource,
@@ -15,12 +17,18 @@ import {
 /** `removed` means that the object no longer exists, and `unselected` that it doesn't belong in this cache. */
 export type WriteEffect = "stored" | "unselected" | "removed" | "unknown";
 
-/** Returns a function for the cache of `cached` in `scope`. Its `written` may be another version of that type, or a subresource. */
-export function effectsOn(cached: Resource, scope: Scope): (written: Resource, response: KubeObject) => WriteEffect {
+export interface CacheSelection {
+  /** The cache has no selectors. */
+  readonly holdsAll: boolean;
+  readonly matchesLabels: LabelMatcher;
+  /** `written` may be another version of the cached type. */
+  effectOf(written: Resource, response: KubeObject): WriteEffect;
+}
+
+export function selectionOf(cached: Resource, scope: Scope): CacheSelection {
   const matchesLabels = parseLabelSelector(scope.labelSelector ?? "");
   const fields = parseFieldSelector(scope.fieldSelector ?? "");
-  return (written, response) => {
-    if (written.subresource) return "unknown";
+  const effectOf = (written: Resource, response: KubeObject): WriteEffect => {
     const { deletionTimestamp, deletionGracePeriodSeconds, finalizers, labels } = response.metadata;
     if (deletionTimestamp !== undefined && !finalizers?.length) {
       // The write has removed the last finalizer, and the response is a state that was never stored.
@@ -39,6 +47,11 @@ export function effectsOn(cached: Resource, scope: Scope): (written: Resource, r
     if (matches.has(false)) return "unselected";
     return matches.has(undefined) || !(isSameVersion || cached.metadataOnly) ? "unknown" : "stored";
   };
+  return { holdsAll: !scope.labelSelector && !scope.fieldSelector, matchesLabels, effectOf };
+}
+
+export function isBound(pod: DeepReadonly<KubeObject> | undefined): boolean {
+  return Boolean(valueAt(pod, "spec.nodeName"));
 }
 
 /**

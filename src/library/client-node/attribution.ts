@@ -9,11 +9,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Env, isRecord, recordsIn } from "../base/index.ts";
 import type { Informer } from "../cache/index.ts";
-import { type ForeignWrite, overlayWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
-import { isGone, keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
+import { type ForeignWrite, type RecordingWriter, trackWrite, unattributedWrites } from "../controller/index.ts";
+import { keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
+import { objectIn, outcomeOf } from "./write-outcome.ts";
 
-/** Returns the stored object, if the response has one. Rejects with an `ApiError` for a failure status. */
-type Send = () => Promise<KubeObject | undefined>;
+/** Returns the response's JSON. Rejects with an `ApiError` for a failure status. */
+type Send = () => Promise<unknown>;
 
 /** Reports one write to the reconciles that must wait for it. */
 export interface Recorder {
@@ -127,43 +128,32 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
       one.of.cacheOf(write.resource) !== undefined &&
       (one === inContext || related.includes(one) || !related.some(({ of }) => of === one.of)),
   );
-  const recorders = [
-    ...(sender ? [sender] : []),
-    ...others.map(({ write: writer, of }) => ({ write: writer.asBystander(), of })),
-  ];
-  // Other controllers may be watching another cluster, where the written object doesn't exist.
-  const cache = (inContext ?? sender)?.of.cacheOf(write.resource);
+  const main = inContext ?? sender;
+  const waiting = sender ? [sender, ...others] : others;
+  const track = (send: Send, first: Reconcile): Promise<unknown> =>
+    trackWrite({
+      ...write,
+      caches: [...new Set(waiting.flatMap(({ of }) => of.cacheOf(write.resource) ?? []))],
+      env: first.of.env,
+      author: {
+        controller: first.write.controller,
+        awaitsReadBack: true,
+        // If another reconcile has ended before the response, it hasn't awaited this write.
+        holdersIn: (cache) =>
+          waiting.flatMap((one) => (one === sender || one.of.running.has(one) ? one.write.holdersIn(cache) : [])),
+        lostResponse: () => sender?.write.lostResponse(),
+      },
+      send: (attempted) => (attempted(), send()),
+      // Other controllers may be watching another cluster, where the written object doesn't exist.
+      outcomeOf: (body, cache) => outcomeOf(write, body, cache.resource, cache === main?.of.cacheOf(write.resource)),
+    });
   return {
     env: sender?.of.env,
-    record: (send) => recordInAll(recorders, write, cache ? () => sendAndShow(cache, write, send) : send),
+    async record(send) {
+      if (sender) await sender.write.record(write, async () => objectIn(await track(send, sender)));
+      else await (others[0] ? track(send, others[0]) : send());
+    },
   };
-}
-
-async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite, send: Send): Promise<void> {
-  let response: Promise<KubeObject | undefined> | undefined;
-  // The first reconcile sends it, so that the request is in its span.
-  const once: Send = () => (response ??= send());
-  await Promise.allSettled(reconciles.map((one) => one.write.record(write, once)));
-  await once();
-}
-
-/** Sends a write, and lets the cache show its response. */
-async function sendAndShow(
-  cache: Informer,
-  { verb, resource, ref }: ForeignWrite,
-  send: Send,
-): Promise<KubeObject | undefined> {
-  const cached = [{ cache, resource: cache.resource, scope: cache.scope }];
-  let response: (KubeObject & { kind?: unknown }) | undefined;
-  await overlayWrite(cached, resource, ref, async (onRemoved) => {
-    response = await send();
-    // The response may also be a Scale, or only metadata.
-    if (!response || response.kind !== cache.resource.kind) return undefined;
-    if (verb !== "delete" || !isGone(response)) return response;
-    onRemoved(response.metadata);
-    return undefined;
-  });
-  return response;
 }
 
 /** Returns the UIDs in the `ownerReferences` of a request's body. */

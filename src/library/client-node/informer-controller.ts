@@ -42,7 +42,7 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
   extends
     Pick<
       ControllerOptions<KubeObject, N>,
-      "intervals" | "concurrency" | "rateLimiter" | "reconcileTimeout" | "onDeleted"
+      "intervals" | "concurrency" | "rateLimiter" | "reconcileTimeout" | "onDeleted" | "waitForCache"
     >,
     Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs">,
     Omit<MakeInformerOptions, "program"> {
@@ -67,6 +67,7 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
   rateLimiter: true,
   reconcileTimeout: true,
   onDeleted: true,
+  waitForCache: true,
   syncPeriod: true,
   auditEvery: true,
   shutdownTimeoutMs: true,
@@ -75,7 +76,7 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
 
 /**
  * A `Controller` for an application that has informers and client-node API clients. It has the same work queue, metrics and
- * traces. A reconcile starts only when the informers contain what earlier reconciles of the object wrote through `recordWrites`.
+ * traces. When a reconcile starts, the informers show what earlier reconciles of the object wrote through `recordWrites`.
  */
 export class InformerController<T extends ListedObject, N extends string = never> {
   readonly #name: string;

@@ -5,7 +5,7 @@
 // `httpApi`. Version 0.x has none, so version-0.ts uses its interceptors instead.
 import { type Env, isRecord, parseJson } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
-import { type KubeObject, requestDurationSeconds, requestsTotal, traceResponse, traceUrl } from "../kube/index.ts";
+import { requestDurationSeconds, requestsTotal, traceResponse, traceUrl } from "../kube/index.ts";
 import { envOfContext, type Recorder, recorderOf } from "./attribution.ts";
 import { rejectionOf } from "./rejection.ts";
 import { type ClientResponse, type InterceptableClient, observed } from "./version-0.ts";
@@ -151,18 +151,11 @@ async function record(
       const text = await response.body.text();
       response.body = bodyOf(() => text);
       responses.push(response);
-      return objectIn(response.httpStatusCode, text, write);
+      if (response.httpStatusCode >= 300) throw rejectionOf(write, response.httpStatusCode, [text]);
+      return parseJson(text);
     });
   } catch (error) {
     if (responses.length === 0) throw error;
   }
   return responses[0] as HttpResponse;
-}
-
-/** Returns undefined if the response is not a stored object, such as the Status after a delete. Throws `ApiError`. */
-function objectIn(code: number, text: string, write: ForeignWrite): KubeObject | undefined {
-  if (code >= 300) throw rejectionOf(write, code, [text]);
-  const body = parseJson(text);
-  const { metadata } = isRecord(body) ? body : {};
-  return isRecord(metadata) && metadata["resourceVersion"] && metadata["name"] ? (body as KubeObject) : undefined;
 }

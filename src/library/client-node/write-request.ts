@@ -36,7 +36,7 @@ export function writeOf(request: HttpRequest): ForeignWrite | undefined {
     verb: deletes ? verbOfDelete(name) : method,
     resource: defineResource({ group, version, kind: "", resource: plural, namespaced: namespace !== undefined }),
     ref: refOf(namespace, name),
-    ...(subresource === "status" && { subresource }),
+    ...(subresource && { subresource }),
   };
 }
 

@@ -8,7 +8,6 @@ import {
   type LabelMatcher,
   type ObjectMeta,
   type ObjectRef,
-  parseFieldSelector,
   parseLabelSelector,
   requireArguments,
   type Resource,
@@ -38,10 +37,7 @@ export function covers(
   return !resource.namespaced || !scope.namespace || scope.namespace === ref.namespace;
 }
 
-export function latestMetadata(
-  { overlay, cache }: CachedResource,
-  ref: ObjectRef,
-): DeepReadonly<ObjectMeta> | undefined {
+function latestMetadata({ overlay, cache }: CachedResource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
   const key = keyOf(ref);
   return (overlay.get(key) ?? cache.lister.get(key))?.metadata;
 }
@@ -126,22 +122,6 @@ export class ControllerCaches {
   metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
     const cached = this.get(resource);
     return cached && latestMetadata(cached, ref);
-  }
-
-  /**
-   * Whether a write to this object will show up in a cache. If a controller caches only Jobs with `app=backup` and
-   * creates one without that label, waiting for it would never end. An object that is already cached counts even if its
-   * labels no longer match, because its removal will arrive as an event.
-   */
-  willContain(resource: Resource, metadata: DeepReadonly<ObjectMeta>): boolean {
-    const cached = this.get(resource);
-    if (!cached) return false;
-    const { namespace, fieldSelector = "" } = cached.scope;
-    if (namespace && namespace !== metadata.namespace) return false;
-    // Of the field selectors, we evaluate only the name, because it's the one that never changes.
-    const names = parseFieldSelector(fieldSelector).filter(({ path }) => path === "metadata.name");
-    if (names.some(({ op, value }) => (value === metadata.name) !== (op === "="))) return false;
-    return cached.matchesSelector(metadata.labels) || cached.cache.lister.get(keyOf(metadata)) !== undefined;
   }
 
   #requireFieldsOf(resource: Resource, cached: CachedResource): void {

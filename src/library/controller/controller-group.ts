@@ -27,7 +27,6 @@ import { KubeClient, type LiveReader, type Resource, resourceName, type Writer }
 import type { SweepContext } from "./api.ts";
 import { CachedReads } from "./consistency/cached-reads.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
-import { overlayingClient } from "./consistency/overlaying-client.ts";
 import { OwnCacheState } from "./consistency/own-cache-state.ts";
 import { NO_CONTROLLER, ProcessWrites } from "./consistency/process-writes.ts";
 import { ReadWait } from "./consistency/read-wait.ts";
@@ -56,8 +55,8 @@ export interface BaseManagerOptions {
    */
   auditEvery?: string | number;
   /**
-   * Whether to wait for the few writes that `cached` can't show at once, such as a change of scale. A reconcile waits for those of other
-   * controllers, and `caughtUp` for all. That takes at most two seconds per reconcile. Defaults to true.
+   * Whether to wait for the few writes that `cached` can't show at once. A change of scale, an eviction or `deleteCollection` returns once
+   * reads show it, a reconcile waits for such writes by other controllers, and `caughtUp` for all. Each takes at most two seconds. Defaults to true.
    */
   readWait?: boolean;
   /** In the format of Kubernetes, such as "StaleControllerConsistencyJob=false". */
@@ -256,10 +255,9 @@ export class ControllerGroup {
     const { signal: stop, client, electionClient = client, namespace = "default" } = options;
     const env = resolveEnv(options.env);
     const { leaderElection, cacheName, sharedCacheOf, startWhen, transformOf, independent } = this.#options;
-    const processWrites = new ProcessWrites(env);
-    const overlaying = overlayingClient(client, (resource) => processWrites.cachesOf(resource));
+    const processWrites = new ProcessWrites(env, this.#options.readWait !== false);
     const lease = leaderElection && { namespace, ...leaderElection.lease };
-    const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, overlaying, env);
+    const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, client, env);
     const informers = new InformerSet({
       client,
       resyncPeriodMs: this.#syncPeriodMs,
@@ -268,13 +266,12 @@ export class ControllerGroup {
     });
     this.#informers = informers;
     const host: ControllerHost = {
-      client: leadership?.client ?? overlaying,
+      client: leadership?.client ?? client,
       clientUsage: () => (client instanceof KubeClient ? client.usage() : undefined),
       env,
       syncPeriodMs: this.#syncPeriodMs,
       fieldManager: this.#options.fieldManager,
       writeSpans: new WriteSpans(),
-      waitsBeforeReads: this.#options.readWait !== false,
       processWrites,
       sharesCaches: sharedCacheOf !== undefined,
       cacheOf: (resource, scope) => {
@@ -287,7 +284,7 @@ export class ControllerGroup {
       waitsForOwnWrites: (kind) => this.#gates.get(consistencyGate(kind)) ?? true,
     };
     const attach = (controller: ManagedController): RunningController => {
-      const running = controller.attach(controller.everyReplica ? { ...host, client: overlaying } : host);
+      const running = controller.attach(controller.everyReplica ? { ...host, client } : host);
       this.#running.push(running);
       return running;
     };
@@ -395,16 +392,14 @@ export function auditEveryMsOf(auditEvery: string | number | undefined, code: st
   throw new StalewatchError(code, `invalid auditEvery ${auditEvery}`, 'use "10m", or 0 to turn audits off');
 }
 
-function sharedAccess(
-  { client, processWrites, waitsBeforeReads, env }: ControllerHost,
-  stop: AbortSignal,
-): SharedAccess {
+function sharedAccess({ client, processWrites, env }: ControllerHost, stop: AbortSignal): SharedAccess {
+  const { waitsBeforeReads } = processWrites;
   const options = { controller: NO_CONTROLLER, isEnabled: waitsBeforeReads, seesPendingWrites: true, env };
   const reads = new CachedReads({ ...options, meter: env.meter });
   return {
     cached: (resource) => reads.lister(processWrites.toRead(resource)),
     caughtUp: () => new ReadWait({ ...options, caches: processWrites.caches }).caughtUp(stop),
-    write: processWrites.recording(NO_CONTROLLER, client),
+    write: processWrites.writer(client),
   };
 }
 

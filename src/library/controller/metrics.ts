@@ -17,7 +17,7 @@ export const staleSyncSkips: MetricDefinition<"controller" | "group" | "resource
 export const staleSyncWait: MetricDefinition<"controller" | "group" | "resource"> = {
   name: "stale_sync_wait_seconds",
   type: "histogram",
-  help: "Time from the first skipped reconcile of a key until the cache contained the controller's writes.",
+  help: "Time from the first skipped reconcile of a key until the controller's writes no longer held it back.",
   labels: cacheLabels,
   buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300],
   stability: "BETA",

@@ -6,7 +6,6 @@ import { ControllerCaches, isSharedSource, sourceOptions } from "./caches.ts";
 import { CachedReads } from "./consistency/cached-reads.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import { ConsistencyGate } from "./consistency/gate.ts";
-import { NO_CONTROLLER } from "./consistency/process-writes.ts";
 import { ReadWait } from "./consistency/read-wait.ts";
 import { EventSources } from "./event-sources.ts";
 import type { PriorityQueue } from "./queue/priority-queue.ts";
@@ -67,8 +66,8 @@ export class Partition {
     const gate = new ConsistencyGate({
       controller,
       caches,
-      processWrites,
       enabled: shared.waitsForOwnWrites,
+      waitsForCache: options.waitForCache === true,
       onCaughtUp: (key, skipped) => enqueue(key, "caught_up", skipped),
       env,
     });
@@ -88,6 +87,7 @@ export class Partition {
     this.#enqueue = enqueue;
     if (options.sweep && syncPeriodMs > 0) {
       const seesPendingWrites = gate.enabled;
+      const isEnabled = processWrites.waitsBeforeReads;
       const reads = new CachedReads({ controller, seesPendingWrites, meter: env.meter });
       this.sweeper = new Sweeper({
         controller,
@@ -96,12 +96,9 @@ export class Partition {
         access: {
           cached: (other) => reads.lister(caches.toRead(other)),
           live: client,
-          write: processWrites.recording(NO_CONTROLLER, client),
+          write: processWrites.writer(client),
         },
-        caughtUp: (signal) =>
-          new ReadWait({ controller, caches, isEnabled: shared.waitsBeforeReads, seesPendingWrites, env }).caughtUp(
-            signal,
-          ),
+        caughtUp: (signal) => new ReadWait({ controller, caches, isEnabled, seesPendingWrites, env }).caughtUp(signal),
         env,
       });
     }

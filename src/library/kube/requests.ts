@@ -165,7 +165,9 @@ export function patchBody(patch: Patch, resourceVersion: string | undefined): Pa
 }
 
 export function deleteBody(options: DeleteOptions): object {
-  const { uid, resourceVersion, propagationPolicy, gracePeriodSeconds, dryRun } = options;
+  const { uid, resourceVersion, gracePeriodSeconds, dryRun } = options;
+  // Without a policy, the API server leaves the pods of a Job running.
+  const { propagationPolicy = "Background" } = options;
   return {
     apiVersion: "v1",
     kind: "DeleteOptions",

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { defineIndex } from "../../../src/library/cache/index.ts";
-import { MAX_PENDING_BYTES, MAX_PENDING_WRITES } from "../../../src/library/cache/pending-writes.ts";
+import { MAX_PENDING_BYTES, MAX_PENDING_WRITES } from "../../../src/library/cache/write-results.ts";
 import { defineResource, type KubeObject, metadataOf, resources } from "../../../src/library/kube/index.ts";
 import { backendOf } from "../../../src/testing/embedded-cluster.ts";
 import { type Run, runs } from "../controller/objects.ts";
@@ -115,7 +115,7 @@ describe("a read while the cache is late", () => {
     await expect(scene.write.delete(runs, A, { uid: "other" })).rejects.toMatchObject({ status: 409 });
     scene.faults.loseAnswers();
     await expect(scene.write.create(runs, draft("c"))).rejects.toMatchObject({ status: 0 });
-    expect([scene.names(), scene.cache.pendingWrites.isEmpty]).toEqual([["a"], true]);
+    expect([scene.names(), scene.cache.pendingWrites.results.isEmpty]).toEqual([["a"], true]);
   });
 
   it("isn't affected by changes to the response or to an earlier result", async () => {
@@ -139,7 +139,10 @@ describe("a read while the cache is late", () => {
     await scene.advance(2);
     expect(pending).toMatchObject({ isTransformed: true });
     expect(pending).toEqual(scene.cache.lister.get(A));
-    expect([scene.reads.get(A) === scene.cache.lister.get(A), scene.cache.pendingWrites.isEmpty]).toEqual([true, true]);
+    expect([scene.reads.get(A) === scene.cache.lister.get(A), scene.cache.pendingWrites.results.isEmpty]).toEqual([
+      true,
+      true,
+    ]);
   });
 
   it("marks an object as undecodable if the transform throws", async () => {
@@ -206,7 +209,7 @@ describe("a pending write", () => {
     scene.faults.rollback(snapshot);
     scene.faults.delay(runs, 0);
     await scene.advance(5);
-    expect([scene.names(), scene.cache.pendingWrites.isEmpty]).toEqual([["a"], true]);
+    expect([scene.names(), scene.cache.pendingWrites.results.isEmpty]).toEqual([["a"], true]);
   });
 
   it("stays visible if its event is lost, until an early audit has repaired the cache", async () => {
@@ -218,7 +221,7 @@ describe("a pending write", () => {
       await scene.advance(1);
       expect(scene.reads.get(A)).toBeDefined();
     }
-    expect([scene.cache.lists, scene.cache.pendingWrites.isEmpty]).toEqual([2, true]);
+    expect([scene.cache.lists, scene.cache.pendingWrites.results.isEmpty]).toEqual([2, true]);
   });
 
   it("isn't taken for a lost event if etcd was restored behind the cache's back", async () => {
@@ -257,9 +260,11 @@ describe("a pending write", () => {
     const { pendingWrites } = scene.cache;
     const shown = Array.from({ length: limit + 1 }, (_, index) => {
       const metadata = { namespace: "shop", name: `n${index}`, uid: `u${index}`, resourceVersion: `${1_000 + index}` };
-      using sent = pendingWrites.send(undefined);
-      sent.stored(runs, { metadata, data: "x".repeat(bytes) } as KubeObject);
-      return pendingWrites.shows(metadata);
+      const sent = pendingWrites.send("", undefined);
+      const object = { metadata, data: "x".repeat(bytes) } as KubeObject;
+      pendingWrites.answer(sent, { type: "stored", resource: runs, object }, []);
+      pendingWrites.finish(sent);
+      return sent.state === "shown";
     });
     expect([shown.indexOf(false), scene.reads.list().length]).toEqual([limit, limit + 1]);
   });
@@ -276,4 +281,33 @@ describe("a pending write", () => {
     await scene.write.delete(resources.pods, A, { gracePeriodSeconds: 0 });
     expect(scene.names()).toEqual([]);
   });
+});
+
+it.each([
+  ["delete", undefined, 0],
+  ["deleteCollection", undefined, 0],
+  ["delete", "Orphan", 1],
+] as const)("%s with the policy %s leaves %i pods of a Job", async (verb, propagationPolicy, count) => {
+  await using scene = await startWriting(resources.jobs);
+  const spec = { containers: [{ name: "a", image: "a" }], restartPolicy: "Never" };
+  const { metadata } = await scene.write.create(resources.jobs, { metadata: A, spec: { template: { spec } } });
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name: metadata.name, uid: metadata.uid }];
+  scene.cluster.objects.create(resources.pods, { metadata: { ...A, ownerReferences }, spec });
+  const options = propagationPolicy ? { propagationPolicy } : {};
+  const deleted =
+    verb === "delete"
+      ? scene.write.delete(resources.jobs, A, options)
+      : scene.write.deleteCollection(resources.jobs, { namespace: "shop", all: true });
+  await Promise.all([deleted, scene.advance(60)]);
+  expect(scene.cluster.objects.list(resources.pods)).toHaveLength(count);
+});
+
+it("a delete that finds nothing hides the cached object, because someone else has deleted it", async () => {
+  await using scene = await startWriting(runs);
+  scene.cluster.objects.create(runs, draft("a"));
+  await scene.advance(1);
+  scene.faults.delay(runs, FROZEN);
+  scene.cluster.objects.delete(runs, A);
+  await expect(scene.write.delete(runs, A)).rejects.toMatchObject({ status: 404 });
+  expect([scene.cache.lister.list().length, scene.names()]).toEqual([1, []]);
 });

@@ -16,9 +16,11 @@ const CHANGES = {
 
 const write = fc.record({
   type: fc.constantFrom("own", "own", "other"),
-  verb: fc.constantFrom("create", "create", "delete", "delete", "light", "darken", "hold", "release"),
+  verb: fc.constantFrom("create", "create", "delete", "delete", "deleteAll", "light", "darken", "hold", "release"),
   name: fc.constantFrom(...NAMES),
   responseMs: fc.constantFrom(0, 0, 700),
+  listMs: fc.constantFrom(0, 300),
+  isLost: fc.constantFrom(false, false, false, false, true),
 });
 const disturbance = fc.oneof(
   fc.record({ type: fc.constant("delay"), ms: fc.constantFrom(0, 300, 1_500, 30_000) }),
@@ -81,7 +83,7 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
   const failures: unknown[] = [];
   scene.cache.addHandler(() => void Promise.try(check).catch((error: unknown) => failures.push(error)));
 
-  async function send({ type, verb, name, responseMs }: Value<typeof write>): Promise<void> {
+  async function send({ type, verb, name, responseMs, listMs, isLost }: Value<typeof write>): Promise<void> {
     const ref = { namespace: "shop", name };
     const timeline = timelines.get(name) as Timeline;
     const uid = cluster.objects.get(runs, ref)?.metadata.uid;
@@ -89,29 +91,34 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
     if (type === "other") {
       if (verb === "create") return void (uid ?? cluster.objects.create<Run>(runs, draft));
       if (!uid || (verb === "hold" && cluster.objects.get(runs, ref)?.metadata.deletionTimestamp)) return;
-      return void (verb === "delete"
+      return void (verb === "delete" || verb === "deleteAll"
         ? cluster.objects.delete(runs, ref)
         : cluster.objects.patch(runs, ref, CHANGES[verb]));
     }
     // The response to a delete has no version. If we never saw that object, we can't tell its predecessors from its successors.
     const isBlind = verb === "delete" && reads.get(ref)?.metadata.uid !== uid;
-    scene.network.responseMs = ({ method }) => (method === "GET" ? 0 : responseMs);
+    scene.network.responseMs = ({ method }) => (method === "GET" ? listMs : responseMs);
+    const loss = isLost ? faults.loseAnswers({ match: { verb: ["create", "deletecollection"] }, times: 1 }) : undefined;
     const sent =
       verb === "create"
         ? scene.write.create(runs, draft)
         : verb === "delete"
           ? scene.write.delete(runs, ref)
-          : scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
+          : verb === "deleteAll"
+            ? scene.write.deleteCollection(runs, { namespace: "shop", fieldSelector: `metadata.name=${name}` })
+            : scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
     const succeeded = sent.then(
       () => true,
       (error: unknown) => (error instanceof ApiError ? false : Promise.reject(error as Error)),
     );
     await scene.advance(0);
+    loss?.stop();
     const index = timeline.states.length - 1;
     const hasRemoved = uid !== undefined && !cluster.objects.get(runs, ref);
     void succeeded.then((isDone) => {
-      if (isDone && hasRemoved) timeline.removedUids.add(uid);
-      if (isDone && !(isBlind && hasRemoved)) timeline.completed(index);
+      if (isDone && hasRemoved && verb === "delete") timeline.removedUids.add(uid);
+      // A collection that was empty has changed nothing.
+      if (isDone && !(isBlind && hasRemoved) && (uid || verb !== "deleteAll")) timeline.completed(index);
     });
   }
 
@@ -139,7 +146,8 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
   expect(failures).toEqual([]);
   const expected = cluster.objects.list(runs).filter((run) => !isSelected || isLit(run));
   expect(reads.list().map(stateOf).toSorted()).toEqual(expected.map(stateOf).toSorted());
-  expect(scene.cache.pendingWrites.isEmpty).toBe(true);
+  const { pendingWrites } = scene.cache;
+  expect([pendingWrites.results.isEmpty, pendingWrites.oldest]).toEqual([true, undefined]);
 }
 
 test("a read misses no completed write, never goes back in time, and shows only states that existed", async () => {

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
-import { effectsOn } from "../../../src/library/cache/write-responses.ts";
-import { type KubeObject, metadataOf, resources, type Scope, subresourceOf } from "../../../src/library/kube/index.ts";
+import { selectionOf } from "../../../src/library/cache/write-responses.ts";
+import { type KubeObject, metadataOf, type Resource, resources, type Scope } from "../../../src/library/kube/index.ts";
 
 const { pods } = resources;
+const effectsOn = (cached: Resource, scope: Scope) => selectionOf(cached, scope).effectOf;
 const pod = (metadata: object = {}, spec: object = {}) =>
   ({ metadata: { name: "a", uid: "u", resourceVersion: "5", ...metadata }, spec }) as KubeObject;
 const deleted = { deletionTimestamp: "2026-01-01T00:00:00Z" };
@@ -25,10 +26,9 @@ it.each<[Scope, KubeObject, string]>([
   expect(effectsOn(pods, scope)(pods, response)).toBe(effect);
 });
 
-it("the response of another version says only what its metadata shows, and that of a subresource nothing", () => {
+it("the response of another version says only what its metadata shows", () => {
   const other = { ...pods, version: "v2" };
   expect(effectsOn(pods, {})(other, pod())).toBe("unknown");
   expect(effectsOn(metadataOf(pods), {})(other, pod())).toBe("stored");
   expect(effectsOn(pods, { labelSelector: "app" })(other, pod())).toBe("unselected");
-  expect(effectsOn(pods, { labelSelector: "app" })(subresourceOf(pods, "scale"), pod())).toBe("unknown");
 });

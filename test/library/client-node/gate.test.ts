@@ -267,3 +267,35 @@ it("a reconcile's write shows at once in its controller's informer, but not in t
   await Promise.all([...runs.map(({ running }) => running), advance()]);
   expect(counts).toEqual([1, 0]);
 });
+
+it.each<[string, (batch: ReturnType<typeof batchOf>) => Promise<unknown>]>([
+  ["a delete", (batch) => batch.deleteNamespacedJob({ namespace, name: "old", propagationPolicy: "Background" })],
+  [
+    "a collection delete",
+    (batch) => batch.deleteCollectionNamespacedJob({ namespace, propagationPolicy: "Background" }),
+  ],
+])("a frozen informer shows %s when the call returns", async (_, send) => {
+  await using cluster = await EmbeddedCluster.start();
+  cluster.objects.create(resources.jobs, { metadata: { name: "old", namespace }, spec: { template } });
+  const batch = batchOf(cluster);
+  const jobs = informerOf<V1Job>(cluster, "/apis/batch/v1/jobs", () => batch.listJobForAllNamespaces());
+  const counts: number[] = [];
+  const stop = new AbortController();
+  const running = new InformerController("report", {
+    for: informerOf(cluster, "/apis/batch/v1/cronjobs", () => batch.listCronJobForAllNamespaces()),
+    owns: [jobs],
+    env: { clock: cluster.clock, log: noopLog },
+    async reconcile() {
+      counts.push(jobs.list().length);
+      await send(batch);
+      counts.push(jobs.list().length);
+    },
+  }).run(stop);
+  await cluster.settle({ advance: 1_000 });
+  cluster.faults.halfOpen(resources.jobs);
+  cluster.objects.create(resources.cronJobs, { metadata: { name: "a", namespace }, spec: { schedule: "@daily" } });
+  await cluster.settle({ advance: 1_000 });
+  stop.abort();
+  await Promise.all([running, cluster.settle({ advance: 1_000 })]);
+  expect(counts).toEqual([1, 0]);
+});

@@ -112,7 +112,7 @@ describe("with Jobs 5 s late, a controller", () => {
     await using app = await application();
     cluster.faults.delay(resources.jobs, 5_000);
     addCronJob();
-    await advance(1_000);
+    await advance(100);
     touch();
     await advance(10_000);
     const page = await app.registry.metrics();

@@ -80,7 +80,8 @@ describe("caches", () => {
       first: ({ write }) => write.create(resources.deployments, deployment),
       read: ({ cached }) => cached(metadataOf(resources.deployments)).get("shop/web"),
     });
-    expect(objects).toEqual([{ metadata: expect.objectContaining(metadata) }]);
+    // The first read comes from the response, and the second from the event.
+    expect(objects).toEqual(Array.from({ length: 2 }, () => ({ metadata: expect.objectContaining(metadata) })));
   });
 });
 

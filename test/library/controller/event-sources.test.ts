@@ -183,7 +183,7 @@ async function reconcileAfterCreate(labels: Record<string, string>): Promise<Rig
       calls += 1;
       if (calls > 1) return;
       const draft = jobFor(object);
-      await write.create(jobs, { ...draft, metadata: { ...draft.metadata, labels } });
+      await write.create(jobs, { ...draft, metadata: { name: "export", labels } });
     },
   });
   rig.cluster.faults.delay(jobs, 10_000);

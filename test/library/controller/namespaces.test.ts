@@ -65,6 +65,7 @@ test("waits for its writes in a stale namespace while another one is ahead", asy
   await using rig = await Rig.make();
   const { faults, objects } = rig.cluster;
   const { controller } = setUp(rig, {
+    waitForCache: true,
     async reconcile({ object, cached, write }) {
       if (!object.metadata.labels) return;
       const hasJob = cached(jobs).ownedBy(object).length > 0;

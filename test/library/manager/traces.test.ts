@@ -181,6 +181,7 @@ describe("waits", () => {
       objects: 0,
       controller: () => ({
         owns: [jobs],
+        waitForCache: true,
         async reconcile({ object, cached, write }) {
           if (cached(jobs).ownedBy(object).length === 0) await write.create(jobs, { metadata: { name: "a" }, spec });
         },

@@ -33,7 +33,7 @@ export function stalenessOf(evidence: CacheEvidence): Staleness | undefined {
   if (failure && failingMs >= STALLED_AFTER_MS) return { state: "stalled", reason: failure };
   if (evidence.isRewound) return { state: "stalled", reason: "rewound" };
   if (staysMissing(evidence) || hasSilentWatches(evidence)) return { state: "stalled", reason: failure ?? "silent" };
-  return Math.max(missingMs, lateMs) > LAG_BUDGET_MS ? { state: "lagging", reason: "late" } : undefined;
+  return Math.max(missingMs, lateMs) > LAG_BUDGET_MS ? { state: "lagging", reason: failure ?? "late" } : undefined;
 }
 
 function hasSilentWatches({ hasStalled = false, deadWatches = 0 }: CacheEvidence): boolean {

@@ -1,4 +1,5 @@
 import type { Clock, Histogram, Span, SpanContext } from "../../base/index.ts";
+import type { OwnWrite } from "../../cache/index.ts";
 import type { Resource } from "../../kube/index.ts";
 
 /** A cache that does not contain the latest writes for a key. */
@@ -6,9 +7,9 @@ export interface StaleCache {
   readonly resource: Resource;
   /** `group/resource`. */
   readonly groupResource: string;
-  /** The missing change: a resourceVersion, or the deletion of an object. */
-  readonly missing: { readonly version: string } | { readonly deletedUid: string };
-  /** Resolves when the cache contains the change. Rejects with the signal's reason, or if the cache stops. */
+  /** The latest of those writes. */
+  readonly missing: OwnWrite;
+  /** Resolves when they no longer hold the key. Rejects with the signal's reason, or if the cache stops. */
   readonly whenCaughtUp: (signal: AbortSignal) => Promise<void>;
   readonly waitSeconds: Histogram;
 }
@@ -21,7 +22,7 @@ export interface Skip {
 }
 
 interface CacheWait {
-  readonly missing: string;
+  readonly missing: OwnWrite;
   readonly waitSeconds: Histogram;
   readonly since: number;
   readonly span: Span;
@@ -41,11 +42,11 @@ export type CaughtUpListener = (key: string, skipped: SpanContext | undefined) =
  * Remembers the keys whose reconcile was skipped, and the caches that they're waiting for.
  *
  * Suppose that the reconcile of shop/export is skipped because the Job cache lacks the Job that it just created. When
- * that Job arrives, we record how long it took and call the listener, which enqueues the key again. If the key is
+ * that Job arrives or its hold is over, we record how long it took and call the listener, which enqueues the key again. If the key is
  * skipped a second time meanwhile, the first wait continues, so that it's measured from its real start.
  *
  * A wait ends when its cache catches up or stops, when the key gets through the gate (`finish`), or when its object is
- * deleted (`cancel`). It has no timeout.
+ * deleted (`cancel`).
  */
 export class CacheWaits {
   readonly #clock: Clock;
@@ -79,7 +80,7 @@ export class CacheWaits {
     const waiting = this.#keys.getOrInsertComputed(key, () => ({ skipped: span, waits: new Map() }));
     for (const cache of stale) {
       const before = waiting.waits.get(cache.groupResource);
-      const missing = Object.values(cache.missing).join();
+      const { missing } = cache;
       if (before?.missing === missing) continue;
       before?.abort.abort();
       const { span = startWaitSpan(cache), since = this.#clock.monotonic() } = before ?? {};

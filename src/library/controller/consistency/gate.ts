@@ -1,38 +1,23 @@
 import { type Counter, type Env, type Histogram, type SpanContext } from "../../base/index.ts";
-import {
-  type DeepReadonly,
-  keyOf,
-  type KubeObject,
-  type ObjectMeta,
-  type ObjectRef,
-  type Resource,
-} from "../../kube/index.ts";
-import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
+import type { Holder, Informer, OwnWrite } from "../../cache/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, type Resource } from "../../kube/index.ts";
+import type { CachedResource, ControllerCaches } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
-import { missingWritesOf } from "./missing-writes.ts";
 import { relistStale } from "./own-cache-state.ts";
-import {
-  ConsistencyStore,
-  type DeletionStage,
-  type OwnerKey,
-  PendingDeletes,
-  showsDeletion,
-  UnconfirmedWrites,
-} from "./own-writes.ts";
-import type { ProcessWrites } from "./process-writes.ts";
 
 /** A bookmark arrives about once a minute. A cache that takes longer to catch up may have lost an event. */
 const RELIST_AFTER_MS = 90_000;
-/** The longest that a deletion waits for writes that its reads show anyway. A healthy cache takes milliseconds. */
-const DELETION_WAIT_MS = 5_000;
+/** How long a write holds its object although reads show it. A healthy watch is faster, so most reconciles read a plain snapshot. */
+const SHORT_HOLD_MS = 250;
 
 export interface ConsistencyGateOptions {
   controller: string;
   caches: ControllerCaches;
-  processWrites: ProcessWrites;
   /** Value of the feature gate. If false, every key is ready. */
   enabled: boolean;
+  /** The controller's `waitForCache` option. */
+  waitsForCache: boolean;
   onCaughtUp: CaughtUpListener;
   env: Env;
 }
@@ -55,43 +40,31 @@ export interface CacheSkips {
 const NONE: readonly StaleCache[] = [];
 
 /**
- * Blocks the reconcile of a key until the caches contain everything that its earlier reconciles wrote or deleted.
+ * Holds back the reconcile of a key while the caches lack what its earlier reconciles wrote or deleted.
  *
  * Suppose that a reconcile creates a Job and updates its owner's status. The status event triggers the next reconcile,
- * but the Job cache is a moment behind, so that reconcile would find no Job and create another. The gate remembers the
- * resourceVersion of the create, and has the reconcile skipped until the Job cache has reached it.
+ * but the Job cache is a moment behind, so the gate has that reconcile skipped. It runs when the Job arrives, or a
+ * quarter of a second after the response, because reads show the Job anyway.
  *
- * It remembers three things per key (see own-writes.ts): written versions, deletes, and writes that got no response.
- * They're forgotten once the caches reflect them, when the object is deleted, or when an etcd restore makes the
- * versions meaningless. If a cache blocks a key for 90 s, the gate asks for a relist.
- *
- * It only gives up for an object that is being deleted, because a finalizer would hold up a user or a whole namespace.
- * That's safe as long as reads show all of the key's writes (see cache/pending-writes.ts).
+ * A write that reads can't show, such as a create that timed out, holds the key until the cache has it. If that takes
+ * 90 s, the gate asks for a relist. It finds the writes in each cache's table (cache/pending-writes.ts).
  */
 export class ConsistencyGate {
   readonly enabled: boolean;
   readonly #controller: string;
   readonly #caches: ControllerCaches;
-  readonly #processWrites: ProcessWrites;
+  readonly #waitsForCache: boolean;
   readonly #env: Env;
-  readonly #writes: ConsistencyStore;
-  readonly #deletes: PendingDeletes = new PendingDeletes();
-  readonly #unconfirmed: UnconfirmedWrites = new UnconfirmedWrites();
-  /** The keys that wait for something that reads don't show. A key stays until its caches have caught up. */
-  readonly #unshown: Set<string> = new Set();
   readonly #waits: CacheWaits;
   readonly #gated: Map<string, GatedCache> = new Map();
   readonly #skipCounts: Map<string, number> = new Map();
 
-  constructor({ controller, caches, processWrites, enabled, onCaughtUp, env }: ConsistencyGateOptions) {
+  constructor({ controller, caches, enabled, waitsForCache, onCaughtUp, env }: ConsistencyGateOptions) {
     this.enabled = enabled;
     this.#controller = controller;
     this.#caches = caches;
-    this.#processWrites = processWrites;
+    this.#waitsForCache = waitsForCache;
     this.#env = env;
-    this.#writes = new ConsistencyStore({
-      stores: new Map([...caches].map(({ groupResource, cache }) => [groupResource, cache])),
-    });
     this.#waits = new CacheWaits(env.clock, onCaughtUp);
     const skips = env.meter.counter(staleSyncSkips);
     const waits = env.meter.histogram(staleSyncWait);
@@ -99,7 +72,6 @@ export class ConsistencyGate {
       const { group, resource } = cached.resource;
       const labels = { controller, group, resource };
       this.#gated.set(cached.groupResource, { cached, skips: skips.labels(labels), waitSeconds: waits.labels(labels) });
-      cached.cache.onRewind(() => this.#forgetAll());
     }
   }
 
@@ -117,55 +89,59 @@ export class ConsistencyGate {
     }));
   }
 
+  /** Returns who has to wait if a reconcile of this object writes to that cache. */
+  holdersIn(cache: Informer, { metadata }: DeepReadonly<KubeObject>): readonly Holder[] {
+    const isGated = this.enabled && this.#caches.get(cache.resource)?.cache === cache;
+    return isGated ? [{ id: this.#idOf(keyOf(metadata)), uid: metadata.uid }] : [];
+  }
+
   /** Whether the key has writes without a response. If so, call `resolveWrites` before `findStaleCaches`. */
-  hasUnconfirmedWrites(key: string): boolean {
-    return this.#unconfirmed.has(key);
+  hasUnknownWrites(key: string): boolean {
+    for (const { cache } of this.#caches) if (this.#unknownWrites(cache, key).length > 0) return true;
+    return false;
   }
 
-  /** Reads the versions that the caches must reach to contain the unconfirmed writes. Rejects if a read fails. */
-  resolveWrites(key: string, signal: AbortSignal): Promise<void> {
-    return this.#unconfirmed.resolve(key, this.#writes, signal);
+  /** Reads the versions that the caches must reach to contain those writes. Rejects if a read fails. */
+  async resolveWrites(key: string, signal: AbortSignal): Promise<void> {
+    for (const { cache } of this.#caches) {
+      const writes = this.#unknownWrites(cache, key);
+      if (writes.length === 0) continue;
+      const version = await cache.readVersion(signal);
+      for (const write of writes) cache.pendingWrites.confirm(write, version);
+    }
   }
 
-  /** Returns the caches that the key must wait for. `metadata` is that of its object, if there is one. */
-  findStaleCaches(key: string, metadata: DeepReadonly<ObjectMeta> | undefined): readonly StaleCache[] {
-    if (!this.enabled) return NONE;
-    const writes = this.#writes.unready(key, metadata?.uid);
-    // A deleted object may be absent only because the cache hasn't seen its creation yet. So keep the deletes on record
-    // until the caches have all writes.
-    const deletes = this.#deletes.pending(key, { forget: writes.length === 0 });
-    if (deletes.length === 0 && writes.length === 0) {
-      this.#unshown.delete(key);
-      return NONE;
-    }
-    const stale = new Map<string, StaleCache>();
-    const add = (groupResource: string, cause: Pick<StaleCache, "missing" | "whenCaughtUp">): void => {
-      const gated = this.#gated.get(groupResource);
-      if (!gated) return;
-      const { cached, waitSeconds } = gated;
-      stale.set(groupResource, { ...cause, resource: cached.resource, groupResource, waitSeconds });
-    };
-    for (const { cached, uid: deletedUid, isObserved } of deletes) {
-      const whenCaughtUp = (signal: AbortSignal): Promise<void> => cached.cache.when(isObserved, signal);
-      add(cached.groupResource, { missing: { deletedUid }, whenCaughtUp });
-    }
-    for (const { groupResource, wroteVersion: version } of writes) {
-      const cache = this.#gated.get(groupResource)?.cached.cache;
-      const whenCaughtUp = async (signal: AbortSignal): Promise<void> => cache?.whenAtVersion(version, signal);
-      add(groupResource, { missing: { version }, whenCaughtUp });
-    }
-    const mayGiveUp = metadata?.deletionTimestamp !== undefined && !this.#unshown.has(key);
-    return mayGiveUp && stale.keys().every((name) => this.#isTooLateForDeletion(key, name))
-      ? NONE
-      : [...stale.values()];
+  #unknownWrites({ pendingWrites }: Informer, key: string): readonly OwnWrite[] {
+    return pendingWrites.heldBy(this.#idOf(key)).filter(({ state }) => state === "unknown");
   }
 
-  /** A deletion may take several reconciles, so a cache that is known to be late gets no time at all. */
-  #isTooLateForDeletion(key: string, groupResource: string): boolean {
-    const now = this.#env.clock.monotonic();
-    const cache = this.#gated.get(groupResource)?.cached.cache;
-    if (cache && missingWritesOf(cache)?.isLate()) return true;
-    return now - (this.#waits.since(key, groupResource) ?? now) >= DELETION_WAIT_MS;
+  /** Returns the caches that the key must wait for. `uid` is that of its object, if there is one. */
+  findStaleCaches(key: string, uid: string | undefined): readonly StaleCache[] {
+    let stale = NONE;
+    for (const { cached, waitSeconds } of this.#gated.values()) {
+      const { cache, resource, groupResource } = cached;
+      const writes = cache.pendingWrites.heldBy(this.#idOf(key), uid).filter((write) => this.#holds(cache, write));
+      const last = writes.at(-1);
+      if (!last) continue;
+      const whenCaughtUp = async (signal: AbortSignal): Promise<void> => {
+        // A write that has become `unknown` needs the next reconcile to resolve it.
+        const isReleased = (): boolean =>
+          writes.every((write) => write.state === "unknown" || !this.#holds(cache, write));
+        await cache.waitUntil(isReleased, last.at + SHORT_HOLD_MS, signal);
+        await cache.when(isReleased, signal);
+      };
+      stale = [...stale, { resource, groupResource, waitSeconds, missing: last, whenCaughtUp }];
+    }
+    return stale;
+  }
+
+  #holds({ pendingWrites }: Informer, write: OwnWrite): boolean {
+    if (pendingWrites.hasArrived(write)) return false;
+    return write.state !== "shown" || this.#waitsForCache || this.#env.clock.monotonic() < write.at + SHORT_HOLD_MS;
+  }
+
+  #idOf(key: string): string {
+    return `${this.#controller} ${key}`;
   }
 
   /** Counts the skipped reconcile and starts to wait for its caches. */
@@ -186,83 +162,13 @@ export class ConsistencyGate {
     return this.#waits.finish(key);
   }
 
-  /** Records a write for `owner`. */
-  wrote(owner: DeepReadonly<KubeObject>, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
-    this.#processWrites.wrote(this.#controller, resource, written);
-    if (!this.enabled || !this.#caches.willContain(resource, written)) return;
-    const { key, uid } = ownerKey(owner);
-    this.#writes.wroteAt(key, uid, groupResourceOf(resource), written.resourceVersion);
-    if (!this.#caches.get(resource)?.cache.pendingWrites.shows(written)) this.#unshown.add(key);
-    // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
-    if (written.deletionTimestamp !== undefined && !written.finalizers?.length) {
-      this.#awaitDeletion(owner, resource, written, written.uid, "finalized");
-    }
-  }
-
-  /** Records a write that was sent and got no response. */
-  lostResponse(owner: DeepReadonly<KubeObject>, resource: Resource): void {
-    const cached = this.#caches.get(resource);
-    if (this.enabled && cached) this.#addUnconfirmed(ownerKey(owner), cached);
-  }
-
-  #addUnconfirmed(owner: OwnerKey, cached: CachedResource): void {
-    this.#unconfirmed.add(owner, cached);
-    this.#unshown.add(owner.key);
-  }
-
-  /** Records a delete. `uid` is undefined if the UID of the deleted object is unknown. */
-  deleted(
-    owner: DeepReadonly<KubeObject>,
-    resource: Resource,
-    ref: ObjectRef,
-    uid: string | undefined,
-    stage: DeletionStage = "terminating",
-  ): void {
-    if (uid) this.#processWrites.deleted(this.#controller, resource, ref, uid, stage);
-    this.#awaitDeletion(owner, resource, ref, uid, stage);
-  }
-
-  #awaitDeletion(
-    owner: DeepReadonly<KubeObject>,
-    resource: Resource,
-    ref: ObjectRef,
-    uid: string | undefined,
-    stage: DeletionStage,
-  ): void {
-    const cached = this.#caches.get(resource);
-    if (!this.enabled || !cached) return;
-    const { namespace } = cached.scope;
-    // The object is outside the cache's namespace, so no event will come, and the key would have to wait for a
-    // bookmark.
-    if (resource.namespaced && namespace && namespace !== ref.namespace) return;
-    if (!uid) return this.#addUnconfirmed(ownerKey(owner), cached);
-    this.#deletes.add(ownerKey(owner), cached, ref, uid, stage);
-    if (!showsDeletion(cached.overlay, keyOf(ref), uid, stage)) this.#unshown.add(keyOf(owner.metadata));
-  }
-
   /** Forgets a deleted object. An empty `uid` matches any. */
   clear(key: string, uid: string): void {
-    this.#writes.clear(key, uid);
-    this.#deletes.clear(key, uid);
-    this.#unconfirmed.clear(key, uid);
-    if (uid !== "") return;
-    this.#unshown.delete(key);
-    this.#waits.cancel(key);
+    for (const { cache } of this.#caches) cache.pendingWrites.release(this.#idOf(key), uid || undefined);
+    if (uid === "") this.#waits.cancel(key);
   }
 
   stop(): void {
     this.#waits.stop();
   }
-
-  /** After a resourceVersion regression, the caches will never contain what was written before. */
-  #forgetAll(): void {
-    this.#writes.clearAll();
-    this.#deletes.clearAll();
-    this.#unconfirmed.clearAll();
-    this.#unshown.clear();
-  }
-}
-
-function ownerKey({ metadata }: DeepReadonly<KubeObject>): OwnerKey {
-  return { key: keyOf(metadata), uid: metadata.uid };
 }

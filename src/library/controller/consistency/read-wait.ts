@@ -1,8 +1,9 @@
-import { type Env, withTimeout } from "../../base/index.ts";
+import type { Env } from "../../base/index.ts";
+import { type OwnWrite, READ_WAIT_LIMIT_MS } from "../../cache/index.ts";
 import type { Resource } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 import { readWaits, type ReadWaitResult } from "../metrics.ts";
-import { type MissingWrite, missingWritesOf, READ_WAIT_LIMIT_MS } from "./missing-writes.ts";
+import { isTooLateToAwait } from "./missing-writes.ts";
 
 export interface ReadWaitOptions {
   readonly controller: string;
@@ -21,13 +22,13 @@ export interface EndedWait {
   readonly to: number;
 }
 
-type WriteFilter = (write: MissingWrite, cached: CachedResource) => boolean;
+type WriteFilter = (write: OwnWrite, cached: CachedResource) => boolean;
 
 /**
  * The waits of one reconcile, or of one call outside a reconcile, for the writes of this process that reads can't show.
  *
- * Suppose that one controller scales a Deployment and then marks its Promotion as done, which wakes a second controller. The response
- * was only a Scale, so the second one would still read the old Deployment. Unlike the gate, this wait occupies a worker, so all waits of
+ * Suppose that one controller updates a Widget in v2 and then marks its Promotion as done, which wakes a second controller. That one
+ * caches v1, so it would still read the old Widget. Unlike the gate, this wait occupies a worker, so all waits of
  * one instance share a limit, and there is none for a cache that is known to be late.
  */
 export class ReadWait {
@@ -41,9 +42,7 @@ export class ReadWait {
   /** Whether `caughtUp` would have anything to wait for. */
   isNeeded(isAwaited: WriteFilter): boolean {
     if (!this.#options.isEnabled) return false;
-    for (const cached of this.#options.caches)
-      if (missingWritesOf(cached.cache)?.some((write) => this.#isUnseen(write) && isAwaited(write, cached)))
-        return true;
+    for (const cached of this.#options.caches) if (this.#unseen(cached, isAwaited).length > 0) return true;
     return false;
   }
 
@@ -56,10 +55,9 @@ export class ReadWait {
     const { caches, isEnabled, env } = this.#options;
     const from = env.clock.monotonic();
     const results = Array.from(caches, async (cached) => {
-      const missing = missingWritesOf(cached.cache);
-      const writes = missing?.filter((write) => this.#isUnseen(write) && isAwaited(write, cached)) ?? [];
+      const writes = this.#unseen(cached, isAwaited);
       if (writes.length === 0 || !isEnabled) return writes.length === 0;
-      const result = missing?.isLate() ? "cache_late" : await this.#await(cached, writes, signal);
+      const result = isTooLateToAwait(cached.cache) ? "cache_late" : await this.#await(cached, writes, signal);
       this.#count(cached.resource, result);
       if (result !== "cache_late") onWaited?.({ resource: cached.resource, from, to: env.clock.monotonic() });
       return result === "caught_up";
@@ -69,20 +67,17 @@ export class ReadWait {
     return haveCaughtUp.every(Boolean);
   }
 
-  #isUnseen({ isShown }: MissingWrite): boolean {
-    return !(isShown && this.#options.seesPendingWrites);
+  #unseen(cached: CachedResource, isAwaited: WriteFilter): OwnWrite[] {
+    const missing = cached.cache.pendingWrites.missing({ withShown: !this.#options.seesPendingWrites });
+    return missing.filter((write) => isAwaited(write, cached));
   }
 
-  async #await({ cache }: CachedResource, writes: MissingWrite[], signal: AbortSignal): Promise<ReadWaitResult> {
-    const haveArrived = (): boolean => {
-      while (writes.at(-1)?.hasArrived()) writes.pop();
-      return writes.length === 0;
-    };
-    const { clock } = this.#options.env;
-    const limit = { clock, ms: Math.ceil(this.#remainingMs), signal, timeoutError: () => new Error("gave up") };
-    // Whether it times out, is aborted or the cache stops, all that matters is what has arrived by then.
-    if (limit.ms > 0) await withTimeout(limit, (limited) => cache.when(haveArrived, limited)).catch(() => undefined);
-    return haveArrived() ? "caught_up" : "gave_up";
+  async #await({ cache }: CachedResource, writes: OwnWrite[], signal: AbortSignal): Promise<ReadWaitResult> {
+    const { seesPendingWrites, env } = this.#options;
+    const isReadable = (write: OwnWrite): boolean =>
+      (seesPendingWrites && write.state === "shown") || cache.pendingWrites.hasArrived(write);
+    const until = env.clock.monotonic() + this.#remainingMs;
+    return (await cache.waitUntil(() => writes.every(isReadable), until, signal)) ? "caught_up" : "gave_up";
   }
 
   #count({ group, resource }: Resource, result: ReadWaitResult): void {

@@ -8,7 +8,7 @@ import {
   type Resource,
   resourceName,
 } from "../../kube/index.ts";
-import type { ControllerCaches } from "../caches.ts";
+import { type CachedResource, type ControllerCaches, covers } from "../caches.ts";
 import { setOwner } from "../metadata.ts";
 
 /** The reconciled object, its type, and the caches of its controller. */
@@ -29,6 +29,24 @@ export function draftToCreate(reconciled: Reconciled, resource: Resource, draft:
     "OWNER_OUT_OF_REACH",
     `${resourceName(reconciled.resource)} ${keyOf(object.metadata)} cannot own an object of ${resourceName(resource)}, which has no namespace`,
     "create it with { owner: false }",
+  );
+}
+
+type Placement = Pick<Draft["metadata"], "namespace" | "labels">;
+
+export function isOutsideCache(cached: CachedResource, metadata: Placement): boolean {
+  return !covers(cached, metadata) || !cached.matchesSelector(metadata.labels);
+}
+
+export function outsideCacheError(controller: string, cached: CachedResource, metadata: Placement): StalewatchError {
+  const { namespace, labelSelector } = cached.scope;
+  const [selection, remedy] = covers(cached, metadata)
+    ? [`objects that match "${labelSelector}"`, "give it matching labels"]
+    : [`the namespace ${namespace}`, "create it in that namespace"];
+  return new StalewatchError(
+    "OUTSIDE_CACHE",
+    `controller ${controller} would never find this child, and would create it again and again: its ${resourceName(cached.resource)} cache only has ${selection}`,
+    `${remedy}, or a fixed name`,
   );
 }
 

@@ -7,5 +7,5 @@ export interface ForeignWrite {
   readonly ref: Partial<ObjectRef>;
   /** The JSON of the request, if it is known. */
   readonly body?: unknown;
-  readonly subresource?: "status";
+  readonly subresource?: string;
 }

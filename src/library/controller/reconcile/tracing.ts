@@ -106,8 +106,8 @@ export class ReconcileSpan {
     const attributes = {
       ...this.#waitAttributes("stale_cache"),
       "stalewatch.resource": resourceName(resource),
-      "stalewatch.wait.version": "version" in missing ? missing.version : undefined,
-      "stalewatch.wait.deleted_uid": "deletedUid" in missing ? missing.deletedUid : undefined,
+      "stalewatch.wait.version": missing.arrival.version || undefined,
+      "stalewatch.wait.deleted_uid": missing.arrival.deletedUid,
     };
     return this.#options.env.tracer.startSpan(`wait for ${resource.resource}`, { parent: this.span, attributes });
   }

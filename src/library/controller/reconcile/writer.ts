@@ -1,12 +1,11 @@
-import { immediateResult, isRecord, noopTracer } from "../../base/index.ts";
+import { isRecord } from "../../base/index.ts";
+import type { Holder, Informer } from "../../cache/index.ts";
 import {
-  ApiError,
   type DeepReadonly,
   type DeleteCollectionOptions,
   type DeleteOptions,
   type Draft,
   isGone,
-  isNotFound,
   type KubeObject,
   type Live,
   type ModelDraft,
@@ -22,14 +21,14 @@ import {
 } from "../../kube/index.ts";
 import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "../api.ts";
 import type { ControllerCaches } from "../caches.ts";
-import type { DeletionStage } from "../consistency/own-writes.ts";
+import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { ProcessWrites } from "../consistency/process-writes.ts";
+import { type Author, TrackedWriter } from "../consistency/tracked-writes.ts";
 import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts";
-import { ReconcileCalls } from "./api-calls.ts";
-import { draftToApply, draftToCreate } from "./drafts.ts";
+import type { ReconcileCalls } from "./api-calls.ts";
+import { draftToApply, draftToCreate, isOutsideCache, outsideCacheError } from "./drafts.ts";
 import type { ForeignWrite } from "./foreign-write.ts";
 import type { ChangeOrigins } from "./origins.ts";
-import { reportWhileRunning, type WriteReports } from "./reported-writes.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
@@ -40,8 +39,8 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
   readonly resource: Resource<T>;
   readonly object: DeepReadonly<T>;
   readonly caches: ControllerCaches;
-  readonly gate: WriteReports;
-  readonly processWrites: Pick<ProcessWrites, "cachedUid">;
+  readonly gate: ConsistencyGate;
+  readonly processWrites: ProcessWrites;
   readonly origins: Pick<ChangeOrigins, "wrote">;
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
@@ -51,22 +50,21 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
 type Call = Pick<ForeignWrite, "verb" | "resource" | "ref">;
 
 /**
- * Sends the writes of one reconcile, reports each of them to the consistency gate, and remembers whether any changed
+ * Sends the writes of one reconcile, so that the gate holds its object for them, and remembers whether any changed
  * something.
  *
- * Suppose that a reconcile creates a Job. If the API server accepts it, the gate gets the new resourceVersion to wait
- * for. If the API server rejects it, nothing has changed. If the request times out, we can't tell, so the gate is told
- * to find out with a consistent read. A write that returns a version that we've already seen was a no-op, and doesn't
- * count as a change.
+ * Suppose that a reconcile patches a Job. If the response has a version that we've already seen, the patch was a no-op,
+ * and doesn't count as a change. If the request times out, we can't tell, so it does.
  *
  * Each reconcile has its own writer, so nothing here outlives it.
  */
-export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
+export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>, Author {
   /** The last response to a write of the reconciled object. It has the fields that the cache keeps. */
   latest: KubeObject | undefined;
   /** Returns the message of an Event or a condition without what the API server has said about a Secret. */
   readonly redact = (message: string): string => this.#options.calls.rejections.redact(message) as string;
   readonly #options: RecordingWriterOptions<T>;
+  readonly #client: Writer;
   /** Metadata of the objects that this reconcile has written. */
   readonly #written: Map<string, ObjectMeta> = new Map();
   #revisions: Map<string, Revisions> | undefined;
@@ -74,6 +72,23 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   constructor(options: RecordingWriterOptions<T>) {
     this.#options = options;
+    this.#client = new TrackedWriter(options.client, options.processWrites, this);
+  }
+
+  get controller(): string {
+    return this.#options.controller;
+  }
+
+  get awaitsReadBack(): boolean {
+    return this.#options.gate.enabled && this.#options.processWrites.waitsBeforeReads;
+  }
+
+  holdersIn(cache: Informer): readonly Holder[] {
+    return this.#options.gate.holdersIn(cache, this.#options.object);
+  }
+
+  lostResponse(): void {
+    this.#changed = true;
   }
 
   get changed(): boolean {
@@ -94,52 +109,17 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   /**
-   * Returns a writer for a write that this reconcile may not have sent. The gate waits for it, but it has no span and does not set
-   * `changed`. If the reconcile ends before the response, it has not awaited that write.
+   * Traces and counts a write of another client. `send` returns the stored object, if the response has one. Such a client
+   * ignores the signal, so its writes are also recorded after an abort.
    */
-  asBystander(): RecordingWriter<T> {
-    const { controller, calls, gate } = this.#options;
-    return new RecordingWriter({
-      ...this.#options,
-      calls: new ReconcileCalls({
-        owner: controller,
-        tracer: noopTracer,
-        span: calls.span,
-        signal: calls.signal,
-        rejections: calls.rejections,
-      }),
-      gate: reportWhileRunning(gate, calls),
-      writeSpans: undefined,
+  async record(write: ForeignWrite, send: () => Promise<KubeObject | undefined>): Promise<void> {
+    const { verb, resource, body, subresource } = write;
+    await this.#observe(write, {}, async () => {
+      const stored = await send();
+      this.#wrote(resource, stored);
+      if (stored && verb !== "delete")
+        this.#revised(resource, stored, { body, subresource: subresource === "status" ? subresource : undefined });
     });
-  }
-
-  /**
-   * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Such a client ignores the signal, so its writes
-   * are also recorded after an abort.
-   */
-  async record(
-    { verb, resource, ref, body, subresource }: ForeignWrite,
-    send: () => Promise<KubeObject | undefined>,
-  ): Promise<void> {
-    const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
-    const deleted = (stage: DeletionStage): void =>
-      this.#options.gate.deleted(this.#options.object, resource, ref as ObjectRef, uid, stage);
-    let stored: KubeObject | undefined;
-    try {
-      await this.#observe({ verb, resource, ref }, {}, async ({ beforeSend }: WriteOptions) => {
-        beforeSend?.();
-        stored = await send();
-        this.#wrote(resource, stored);
-        if (stored && verb !== "delete") this.#revised(resource, stored, { body, subresource });
-      });
-    } catch (error) {
-      if (isNotFound(error) && uid !== undefined) deleted("gone");
-      throw error;
-    }
-    // Without a UID, the cache didn't have the object yet, and may still add it.
-    if (uid !== undefined || (verb === "delete" && !stored)) deleted("terminating");
-    else if (verb === "deletecollection") this.#lostResponse(resource);
   }
 
   async create<O extends KubeObject>(
@@ -154,9 +134,17 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const placed = draftToCreate(this.#options, resource, draft, owner);
     const { namespace, name } = placed.metadata;
     const ref = { ...(namespace && { namespace }), ...(name && { name }) };
-    return this.#write({ verb: "create", resource, ref }, rest, (options) =>
-      this.#options.client.create(resource, placed, this.#named(options)),
-    );
+    const create = (sent: WriteOptions): Promise<Live<O>> =>
+      this.#write({ verb: "create", resource, ref }, sent, (options) =>
+        this.#client.create(resource, placed, this.#named(options)),
+      );
+    // No reconcile would ever find such a child, so each would create another. A default or a webhook may still add labels.
+    const cached = !name && owner !== false ? this.#options.caches.get(resource) : undefined;
+    if (cached && isOutsideCache(cached, placed.metadata)) {
+      const { metadata } = await create({ ...rest, dryRun: true });
+      if (isOutsideCache(cached, metadata)) throw outsideCacheError(this.controller, cached, metadata);
+    }
+    return create(rest);
   }
 
   async apply<O extends KubeObject>(
@@ -195,7 +183,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     // The client rejects a copy of a live object.
     if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
     const stored = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
-      this.#options.client.update(resource, object, this.#named(options)),
+      this.#client.update(resource, object, this.#named(options)),
     );
     if (!options.dryRun) this.#revised(resource, stored, { body: object, precondition: resourceVersion, subresource });
     return stored;
@@ -210,7 +198,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     requireArguments("patch", resource, ref, patch);
     const advanced = this.#advanced(resource, ref, options);
     const stored = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
-      this.#options.client.patch(resource, ref, patch, this.#named(options, patch)),
+      this.#client.patch(resource, ref, patch, this.#named(options, patch)),
     );
     const { resourceVersion: precondition, subresource } = advanced;
     if (!options.dryRun) this.#revised(resource, stored, { body: patch.body, precondition, subresource });
@@ -229,34 +217,17 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     options: DeleteOptions = {},
   ): Promise<Live<O> | undefined> {
     requireArguments("delete", resource, ref);
-    const deleted = this.#expectDelete(resource, ref, options.uid);
-    try {
-      const remaining = await this.#write(
-        { verb: "delete", resource, ref },
-        this.#advanced(resource, ref, options),
-        (options) => this.#options.client.delete(resource, ref, options),
-      );
-      if (!remaining && !options.dryRun) deleted("gone");
-      return remaining;
-    } catch (error) {
-      if (isNotFound(error)) deleted("gone");
-      throw error;
-    }
+    return this.#write({ verb: "delete", resource, ref }, this.#advanced(resource, ref, options), (options) =>
+      this.#client.delete(resource, ref, options),
+    );
   }
 
   async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
     requireArguments("deleteCollection", resource, options);
-    const { client, gate, object } = this.#options;
     const { namespace } = options;
     const call: Call = { verb: "deletecollection", resource, ref: namespace ? { namespace } : {} };
-    const deleted = await this.#send(call, options, (options) => client.deleteCollection(resource, options));
-    if (options.dryRun) return deleted;
-    for (const metadata of deleted) {
-      this.#changed = true;
-      // The absence of an object proves its deletion only in a cache that has seen the object.
-      gate.wrote(object, resource, metadata);
-      gate.deleted(object, resource, metadata, metadata.uid);
-    }
+    const deleted = await this.#send(call, options, (options) => this.#client.deleteCollection(resource, options));
+    if (!options.dryRun && deleted.length > 0) this.#changed = true;
     return deleted;
   }
 
@@ -268,30 +239,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     const placed = draftToCreate(this.#options, resource, draft, false);
     const ref = { name: "", ...placed.metadata };
-    const create = (): Promise<Live<O>> =>
-      this.#send({ verb: "create", resource, ref }, options, (options) =>
-        this.#options.client.create(resource, placed, options),
-      );
+    const created = await this.#send({ verb: "create", resource, ref }, options, (options) =>
+      this.#client.create(resource, placed, options),
+    );
     const { deleteOptions } = draft;
     const isDryRun = options.dryRun === true || (isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All");
-    if (resource.subresource?.name !== "eviction" || isDryRun) return create();
-    const deleted = this.#expectDelete(resource, ref);
-    try {
-      const status = await create();
-      this.#changed = true;
-      deleted("terminating");
-      return status;
-    } catch (error) {
-      if (isNotFound(error)) deleted("gone");
-      throw error;
-    }
-  }
-
-  /** Returns a function that records the delete. Looks up the UID first: the delete event often arrives before the response. */
-  #expectDelete(resource: Resource, ref: ObjectRef, knownUid?: string): (stage: DeletionStage) => void {
-    const { gate, object } = this.#options;
-    const uid = knownUid ?? this.#uidOf(resource, ref);
-    return (stage) => gate.deleted(object, resource, ref, uid, stage);
+    if (resource.subresource?.name === "eviction" && !isDryRun) this.#changed = true;
+    return created;
   }
 
   #named<W extends WriteOptions>(options: W, patch?: Patch): W {
@@ -324,15 +278,6 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     (this.#revisions ??= new Map()).getOrInsertComputed(key, () => new Revisions(metadata)).add(metadata, sent);
   }
 
-  #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
-    const { caches, processWrites } = this.#options;
-    // The gate doesn't wait for a type that this controller doesn't cache, but another controller may.
-    return (
-      this.#metadataOf(resource, ref)?.uid ??
-      (caches.get(resource) ? undefined : processWrites.cachedUid(resource, ref))
-    );
-  }
-
   #metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
     return this.#written.get(writtenKey(resource, ref)) ?? this.#options.caches.metadataOf(resource, ref);
   }
@@ -355,7 +300,6 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return this.#observe(call, options, send);
   }
 
-  /** Sends a write, and records it if its outcome is unknown. */
   async #observe<A, W extends WriteOptions>(
     { verb, resource, ref }: Call,
     options: W,
@@ -367,36 +311,22 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       calls.saw(resource, caches.metadataOf(resource, { ...ref, name: ref.name })?.resourceVersion);
     }
     const responded = writeSpans?.sending(resource);
-    let attempts = 0;
-    const beforeSend = (): void => {
-      immediateResult(options.beforeSend?.());
-      attempts += 1;
-    };
     try {
-      return await calls.call(verb, resource, ref, () => send(calls.options({ ...options, beforeSend })));
+      return await calls.call(verb, resource, ref, () => send(calls.options(options)));
     } catch (error) {
       calls.rejections.add(error);
-      // Only a rejected first attempt certainly changed nothing. A later one may be rejected because an earlier one succeeded.
-      // A collection is deleted one object at a time, so its rejection may follow some deletes.
-      const changedNothing = attempts === 0 || (attempts === 1 && isRejection(error) && verb !== "deletecollection");
-      if (!changedNothing && !options.dryRun) this.#lostResponse(resource);
       throw error;
     } finally {
       responded?.();
     }
   }
 
-  #lostResponse(resource: Resource): void {
-    this.#changed = true;
-    this.#options.gate.lostResponse(this.#options.object, resource);
-  }
-
   /** `stored` is undefined if the object was deleted. */
   #wrote(resource: Resource, stored: KubeObject | undefined): void {
     if (!stored) return void (this.#changed = true);
-    const { calls, gate, object, origins, writeSpans } = this.#options;
+    const { calls, origins, writeSpans } = this.#options;
     const key = writtenKey(resource, stored.metadata);
-    // A scale lacks the labels, which decide whether a cache will contain the object.
+    // A scale lacks most of the metadata.
     const metadata = { ...(resource.subresource && this.#written.get(key)), ...stored.metadata };
     // A write that removes the last finalizer gets no new version.
     const wasRemoved = stored.metadata.deletionTimestamp !== undefined && isGone(stored);
@@ -405,11 +335,6 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     if (isNew) origins.wrote(metadata.resourceVersion);
     calls.saw(resource, metadata.resourceVersion);
     this.#written.set(key, metadata);
-    gate.wrote(object, resource, metadata);
     writeSpans?.wrote(resource, metadata.resourceVersion, calls.span.context);
   }
-}
-
-function isRejection(error: unknown): boolean {
-  return error instanceof ApiError && error.status >= 400 && error.status < 500;
 }

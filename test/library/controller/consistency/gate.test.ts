@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, it, test } from "vitest";
 import { Controller, defineWatch, removeFinalizer } from "../../../../src/library/controller/index.ts";
 import { resources } from "../../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "../objects.ts";
@@ -10,8 +10,9 @@ const OWNERS = trials({ quick: 100, full: 1_000 });
 const stale = { controller: "runner", group: "batch", resource: "jobs" };
 
 /** Creates a Job for each Run, unless the cache contains one, and sets the status. */
-function runner(): Controller<Run> {
+function runner(waitForCache = false): Controller<Run> {
   return new Controller("runner", {
+    waitForCache,
     for: runs,
     owns: [jobs],
     concurrency: 4,
@@ -45,11 +46,11 @@ describe("a controller that creates one Job per object, while the cache of Jobs 
     const waits = rig.meter.observed("stale_sync_wait_seconds", stale);
     expect(skips).toBeGreaterThanOrEqual(OWNERS);
     expect(waits).toHaveLength(OWNERS);
-    expect(Math.max(...waits)).toBeLessThanOrEqual(0.5);
+    expect(Math.max(...waits)).toBeLessThanOrEqual(0.25);
     expect(Math.min(...waits)).toBeGreaterThan(0);
     expect(rig.status.reconciles.skipped).toBe(skips);
     expect(rig.status.waitingForCache).toBe(0);
-    // The caches enqueued the keys, not the fallback.
+    // The gate enqueued the keys, not the fallback.
     const lag = { controller: "runner", interval: "LagRequeue" };
     expect(rig.meter.value("requeues_total", { ...lag, outcome: "fired" })).toBe(0);
     expect(rig.meter.value("requeues_total", { ...lag, outcome: "superseded" })).toBe(skips);
@@ -63,10 +64,49 @@ describe("a controller that creates one Job per object, while the cache of Jobs 
   });
 });
 
+describe("a write that reads show", () => {
+  it.each<[string, (rig: Rig) => unknown]>([
+    ["late", ({ cluster }) => cluster.faults.delay(jobs, 30_000)],
+    ["frozen", ({ cluster }) => cluster.faults.halfOpen(jobs)],
+    ["forbidden", forbidWatch],
+  ])("holds its object for a quarter of a second from the response, if the watch is %s", async (_, fault) => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    fault(rig);
+    rig.createRun("export");
+    await rig.settle(249);
+    expect(rig.status.reconciles).toMatchObject({ changed: 1, skipped: 1, unchanged: 0 });
+    await rig.settle(1);
+    expect(rig.status.reconciles).toMatchObject({ changed: 1, skipped: 1, unchanged: 1 });
+    rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { touched: "yes" } } });
+    await rig.settle();
+    expect(rig.status.reconciles).toMatchObject({ skipped: 1, unchanged: 2 });
+    expect(rig.jobs()).toHaveLength(1);
+  });
+
+  it("still gets its cache relisted, and blames the missing permission", async () => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    forbidWatch(rig);
+    rig.createRun("export");
+    const relists = (): number => rig.meter.total("stalewatch_relists_total", { resource: "jobs" });
+    await rig.settle(85_000);
+    const stale = rig.lines.filter(({ message }) => message === "Cache is stale");
+    expect([stale, relists()]).toMatchObject([[{ state: "lagging", reason: "forbidden" }], 0]);
+    await rig.settle(35_000);
+    expect(relists()).toBe(1);
+  });
+});
+
+function forbidWatch({ cluster: { faults } }: Rig): void {
+  faults.failRequests({ match: { verb: "watch", resource: "jobs" }, status: 403 });
+  faults.breakWatches(jobs);
+}
+
 describe("a key with a stale cache", () => {
   test("is checked again after LagRequeue, and enqueued by a bookmark", async () => {
     await using rig = await Rig.make();
-    await rig.run(runner());
+    await rig.run(runner(true));
     rig.cluster.faults.dropNext(jobs, 1);
     rig.createRun("export");
     await rig.settle(12_000);
@@ -83,7 +123,7 @@ describe("a key with a stale cache", () => {
 
   test("shows its wait while it lasts, for that cache only", async () => {
     await using rig = await Rig.make();
-    await rig.run(runner());
+    await rig.run(runner(true));
     const longest = (labels = stale): number | undefined => {
       rig.meter.collect();
       return rig.meter.value("stalewatch_longest_stale_sync_wait_seconds", labels);
@@ -123,7 +163,7 @@ describe("a key with a stale cache", () => {
 
   test("is ready after its object was deleted and recreated", async () => {
     await using rig = await Rig.make();
-    await rig.run(runner());
+    await rig.run(runner(true));
     rig.cluster.faults.delay(jobs, 30_000);
     rig.createRun("export");
     await rig.settle(100);
@@ -244,11 +284,11 @@ describe("an object that is deleted while a cache lacks its writes", () => {
     return [seconds, rig.jobs().length];
   }
 
-  test("waits for five seconds, and then cleans up what only its pending writes show", async () => {
-    expect(await deleteWithChild(100)).toEqual([5, 0]);
+  test("waits briefly, and then cleans up what only its pending writes show", async () => {
+    expect(await deleteWithChild(100)).toEqual([1, 0]);
   });
 
-  test("doesn't wait for a cache that is known to be late", async () => {
+  test("doesn't wait for an older write", async () => {
     expect(await deleteWithChild(3_000)).toEqual([0, 0]);
   });
 

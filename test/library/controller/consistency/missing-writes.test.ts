@@ -50,6 +50,7 @@ async function missingSeconds(act: Write, scope: Scope, delayMs: number, feature
 describe("a write that its cache lacks", () => {
   it.each([
     ["creates an object", create, {}],
+    ["creates an object that a field selector includes", create, BY_FIELD],
     ["changes an object of a cache with a field selector", relabel, BY_FIELD],
     ["moves an object out of the label selector", relabel, BY_LABEL],
     ["deletes an object", remove, BY_FIELD],
@@ -61,7 +62,7 @@ describe("a write that its cache lacks", () => {
   it.each([
     ["changes nothing", keep, {}],
     ["creates an object outside the label selector", create, BY_LABEL],
-    ["creates an object that a field selector may exclude", create, BY_FIELD],
+    ["creates an object outside the field selector", create, { fieldSelector: "metadata.name=old" }],
   ])("proves nothing if it %s", async (_, act, scope) => {
     expect(await missingSeconds(act, scope, 45_000)).toBe(0);
   });

@@ -58,7 +58,7 @@ async function startScene({ hasBookmarks = true, canList = true }: SceneOptions 
     series,
     cache,
     view: () => ownCacheView(cache, clock.now()),
-    /** With `waits`, the next reconcile is skipped until the cache has the write. */
+    /** With `waits`, the next reconcile is skipped. */
     async write({ waits }: { waits: boolean }): Promise<void> {
       count += 1;
       const metadata = { namespace: "shop", name: `lease-${count}` };
@@ -119,6 +119,21 @@ describe("the state that a controller exports for its cache", () => {
     expect(scene.view()).toMatchObject({ state: "stalled" });
     scene.delayMs = 0;
     expect((await scene.run(300)).at(-1)).toBe("ok");
+  });
+
+  it.each([
+    [0, "ok"],
+    [FROZEN, "stalled"],
+  ])("of an idle cluster, with watches that are %i ms late after a stall, is soon %s", async (delayMs, state) => {
+    await using scene = await startScene();
+    await scene.run(120);
+    scene.delayMs = FROZEN;
+    await scene.write({ waits: true });
+    scene.cluster.faults.withholdBookmarks(configMaps);
+    expect((await scene.run(120)).at(-1)).toBe("stalled");
+    scene.delayMs = delayMs;
+    expect((await scene.run(60)).at(-1) === "stalled").toBe(state === "stalled");
+    expect((await scene.run(60)).at(-1)).toBe(state);
   });
 
   it("stays stalled while one list after another brings the writes", async () => {

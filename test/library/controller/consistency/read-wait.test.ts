@@ -39,6 +39,7 @@ async function afterSibling(change: Write, lateMs: number, options: RigOptions =
     },
   });
   await rig.run(writer, reader);
+  failReadBacks(rig);
   rig.cluster.faults.delay(configMaps, lateMs);
   rig.createRun("export");
   await rig.settle(5_000);
@@ -51,9 +52,13 @@ const create: Write = (write) => write.create(configMaps, mapNamed("new"), { own
 
 const hidden: Write = (write) => write.create(configMaps, mapNamed("new", { hidden: "yes" }), { owner: false });
 
-/** The response doesn't say whether the objects are gone, so reads have to wait for the cache. */
+/** If its list fails, reads have to wait for the cache, as they do after a write in another API version. */
 const deleteAll = (write: ReconcileContext["write"], labelSelector: string) =>
   write.deleteCollection(configMaps, { namespace: "shop", labelSelector });
+
+function failReadBacks({ cluster }: Rig): void {
+  cluster.faults.failRequests({ match: { verb: "list", namespace: "shop" }, status: 403 });
+}
 
 const purge: Write = (write) => deleteAll(write, "old");
 
@@ -107,10 +112,11 @@ async function startWait(rig: Rig): Promise<{ signals: AbortSignal[] }> {
     },
   });
   await rig.run(controller);
+  failReadBacks(rig);
   rig.cluster.faults.delay(runs, 1_000);
-  await rig.settle(9_900);
+  await rig.settle(9_850);
   const written = rig.manager.access.write.deleteCollection(runs, { namespace: "shop", all: true });
-  await rig.settle();
+  await rig.settle(100);
   await written;
   await rig.settle(200);
   return { signals };
@@ -144,6 +150,7 @@ async function timeOf(count: number, lateMs: number, work: (context: ReconcileCo
     endedAt = rig.clock.monotonic();
   };
   await rig.run(new Controller("runner", { for: runs, owns: [configMaps], reconcile }));
+  failReadBacks(rig);
   rig.cluster.faults.delay(configMaps, lateMs);
   for (let index = 0; index < count; index += 1) rig.createRun(`run-${index}`);
   await rig.settle(20_000);
@@ -181,12 +188,14 @@ describe("caughtUp", () => {
         results.push(await context.caughtUp());
       }
     });
-    expect([ms, results]).toEqual([2_000, [true, false, false]]);
+    // The first two deletes also give their events 100 ms, before they try a list.
+    expect([ms, results]).toEqual([2_200, [true, false, false]]);
   });
 
   it("doesn't wait while the cache is known to be late", async () => {
     const result = await timeOf(50, 30_000, (context) => createAndPurge(context).then(context.caughtUp));
-    expect(result).toEqual({ ms: 2_000, late: 49 });
+    // The rest is the rate limit of the lists.
+    expect(result).toEqual({ ms: 2_550, late: 49 });
   });
 
   it.each([300, 1_500, 30_000])("costs nothing if it isn't called, with a watch that is %i ms late", async (lateMs) => {

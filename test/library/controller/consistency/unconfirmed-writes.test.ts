@@ -221,13 +221,13 @@ async function deleting(featureGates: string, finalizers: string[] = []): Promis
 }
 
 describe("a delete", () => {
-  test("blocks the next reconcile until the cache no longer contains the object", async () => {
+  test("holds the next reconcile for a quarter of a second", async () => {
     const { rig, responses } = await deleting("");
     await using _ = rig;
     expect(responses).toEqual(["deleted"]);
     expect(rig.status.reconciles.skipped).toBe(2);
     expect(rig.status.waitingForCache).toBe(0);
-    expect(rig.meter.observed("stale_sync_wait_seconds", stale)).toEqual([0.49]);
+    expect(rig.meter.observed("stale_sync_wait_seconds", stale)).toEqual([0.24]);
     expect(reads(rig)).toBe(0);
   });
 
@@ -237,7 +237,7 @@ describe("a delete", () => {
     expect(responses).toEqual(["deleted", "not found", "not found"]);
   });
 
-  test("of an object with a finalizer blocks the next reconcile until the cache shows the deletionTimestamp", async () => {
+  test("of an object with a finalizer isn't repeated either", async () => {
     const { rig, responses } = await deleting("", ["example.com/hold"]);
     await using _ = rig;
     expect(responses).toEqual(["terminating"]);
@@ -247,9 +247,9 @@ describe("a delete", () => {
 });
 
 describe("a cache that has lost an event", () => {
-  test("is relisted once after 90 s, however many keys wait for it", async () => {
+  test.each([true, false])("is relisted once after 90 s, with waitForCache: %s", async (waitForCache) => {
     await using rig = await Rig.make();
-    await rig.run(runner());
+    await rig.run(runner({ waitForCache }));
     rig.cluster.faults.withholdBookmarks(jobs);
     rig.cluster.faults.dropNext(jobs, 2);
     for (const name of ["one", "two"]) {
@@ -259,7 +259,7 @@ describe("a cache that has lost an event", () => {
       await rig.settle();
     }
     await rig.settle(89_000);
-    expect(rig.status.waitingForCache).toBe(2);
+    expect(rig.status.waitingForCache).toBe(waitForCache ? 2 : 0);
     expect(rig.meter.total("stalewatch_relists_total", { resource: "jobs" })).toBe(0);
     await rig.settle(10_000);
     expect(

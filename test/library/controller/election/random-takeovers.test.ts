@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Controller, ControllerGroup } from "../../../../src/library/controller/index.ts";
-import { KubeClient, resources } from "../../../../src/library/kube/index.ts";
+import { KubeClient, resources, subresourceOf } from "../../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../../src/testing/index.ts";
 import { trials } from "../../../trials.ts";
 import { jobFor, type Run, runs } from "../objects.ts";
 import { SimulatedProcess } from "../simulated-process.ts";
 
-const { jobs, leases } = resources;
+const { jobs, leases, pods } = resources;
 const LEASE = { namespace: "default", name: "runner" };
 const API_SERVERS = 3;
 
@@ -49,7 +49,7 @@ const lostRace: Step[] = [
   { what: "nothing", ms: 0, thenMs: 3_500 },
 ];
 
-/** One of two Managers, whose controller creates one Job for each Run. Each uses one of the API servers. */
+/** One of two Managers, whose controller creates one Job for each Run, and removes its pod. Each uses one of the API servers. */
 class Replica {
   readonly #process: SimulatedProcess;
   readonly #stop = new AbortController();
@@ -57,13 +57,19 @@ class Replica {
   readonly ended: Promise<void>;
   isAlive = true;
 
-  constructor(cluster: EmbeddedCluster, clock: VirtualClock, nth: number) {
+  constructor(cluster: EmbeddedCluster, clock: VirtualClock, nth: number, repeated: string[]) {
     this.#process = new SimulatedProcess(clock, cluster.transport({ replica: nth % API_SERVERS }), () => {});
     const controller = new Controller<Run>("runner", {
       for: runs,
-      owns: [jobs],
+      owns: [jobs, pods],
       async reconcile({ object: run, cached, write }) {
         if (cached(jobs).ownedBy(run).length === 0) await write.create(jobs, jobFor(run));
+        const { name, namespace } = run.metadata;
+        if (!cached(pods).get(run.metadata)) return;
+        if (!cluster.objects.get(pods, run.metadata)) repeated.push(name);
+        if (name.endsWith("0") || name.endsWith("5"))
+          await write.deleteCollection(pods, { namespace, fieldSelector: `metadata.name=${name}` });
+        else await write.create(subresourceOf(pods, "eviction"), { metadata: { name } });
       },
     });
     this.#group = new ControllerGroup({
@@ -100,11 +106,14 @@ async function play(steps: readonly Step[]): Promise<number[]> {
   cluster.register({ ...runs, subresources: ["status"] });
   const replicas: Replica[] = [];
   const created: Run[] = [];
+  /** The Runs whose pod was removed a second time. */
+  const repeated: string[] = [];
   for (const [nth, { what, ms, thenMs }] of steps.entries()) {
     while (replicas.filter(({ isAlive }) => isAlive).length < 2) {
-      replicas.push(new Replica(cluster, clock, replicas.length));
+      replicas.push(new Replica(cluster, clock, replicas.length, repeated));
     }
     const metadata = { name: `run-${nth}`, namespace: "shop" };
+    cluster.objects.create(pods, { metadata, spec: { containers: [{ name: "main", image: "main" }] } });
     created.push(cluster.objects.create(runs, { metadata, spec: { approved: true } }));
     await cluster.settle({ advance: thenMs });
     const leader = replicas.find(({ isLeader }) => isLeader);
@@ -112,18 +121,22 @@ async function play(steps: readonly Step[]): Promise<number[]> {
     else if (what.startsWith("kill")) {
       leader?.kill();
       if (leader && what === "kill and delete lease") cluster.objects.delete(leases, LEASE);
-    } else if (what === "delay Jobs") cluster.faults.delay(jobs, ms);
+    } else if (what === "delay Jobs") for (const type of [jobs, pods]) cluster.faults.delay(type, ms);
     else if (what === "delay API server") for (const server of cluster.replicas) server.lagMs = (ms * nth) % 2_500;
     else if (what === "lose responses")
-      cluster.faults.loseAnswers({ match: { verb: "create", resource: "jobs" }, times: 1 });
+      cluster.faults.loseAnswers({
+        match: { verb: ["create", "deletecollection"], resource: ms % 2 ? "jobs" : "pods" },
+        times: 1,
+      });
   }
-  cluster.faults.delay(jobs, 0);
+  for (const type of [jobs, pods]) cluster.faults.delay(type, 0);
   for (const server of cluster.replicas) server.lagMs = 0;
   await cluster.settle({ advance: 120_000 });
   const owners = cluster.objects.list(jobs).map(({ metadata }) => metadata.ownerReferences?.[0]?.uid);
   for (const replica of replicas) replica.stop();
   await cluster.settle({ advance: 60_000 });
   await Promise.all(replicas.map(({ ended }) => ended));
+  expect(repeated).toEqual([]);
   return created.map(({ metadata }) => owners.filter((uid) => uid === metadata.uid).length);
 }
 

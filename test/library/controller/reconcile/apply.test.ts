@@ -21,7 +21,7 @@ async function running(reconcile: (context: ReconcileContext<Run>) => Promise<un
 
 const firstError = (rig: Rig): unknown => rig.lines.find(({ level }) => level === "error")?.["error"];
 
-test("apply creates an owned object, waits for the cache, and then changes nothing", async () => {
+test("apply creates an owned object, and then changes nothing", async () => {
   const seen: number[] = [];
   await using rig = await running(({ write, cached, object }) => {
     seen.push(cached(configMaps).ownedBy(object).length);
@@ -32,8 +32,6 @@ test("apply creates an owned object, waits for the cache, and then changes nothi
   await rig.settle(1_000);
   rig.cluster.objects.patch(runs, "shop/export", { spec: { approved: false } });
   await rig.settle(1_000);
-  expect(seen).toEqual([0]);
-  await rig.settle(5_000);
   expect(seen).toEqual([0, 1]);
   expect(rig.status.reconciles).toMatchObject({ changed: 1, unchanged: 1, error: 0 });
   expect(rig.takeRequests()).toContain("PATCH /api/v1/namespaces/shop/configmaps/settings?fieldManager=runner");

@@ -132,7 +132,7 @@ describe("the span of a reconcile", () => {
       },
     });
     await rig.run(runner);
-    rig.cluster.faults.delay(jobs, 500);
+    rig.cluster.faults.delay(jobs, 200);
     rig.createRun("export");
     await rig.settle(1_000);
     const [first, skipped, last, ...others] = rig.tracer.reconciles("runner");
