@@ -1,10 +1,11 @@
 // One side of bench/own-writes.ts. For each trial on standard input, it fills its caches, waits for another line, and
-// prints a `Result`.
+// prints a `Result`. The trials of editing-controller.ts start at once.
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Controller, ControllerGroup, type ReconcileContext } from "../../src/library/controller/index.ts";
 import { defineResource, KubeClient, loadCluster, type ObjectMeta, resources } from "../../src/library/kube/index.ts";
 import { RecordingMeter } from "../../test/library/controller/recording.ts";
+import { playRepeated, type RepeatedTrial } from "./editing-controller.ts";
 
 export type Pattern = "by-owner" | "refetch" | "list-all" | "own-children" | "shared-parent";
 
@@ -111,5 +112,7 @@ async function play({ pattern, workers, delayMs, objects, round }: Trial): Promi
   return { msPerObject, staleReads, skips: reconciles.skipped, skippedShare };
 }
 
-for (let line = await lines.next(); !line.done; line = await lines.next())
-  console.log(JSON.stringify(await play(JSON.parse(line.value) as Trial)));
+for (let line = await lines.next(); !line.done; line = await lines.next()) {
+  const trial = JSON.parse(line.value) as Trial | RepeatedTrial;
+  console.log(JSON.stringify(await ("kubeconfig" in trial ? playRepeated(namespace, trial) : play(trial))));
+}

@@ -72,14 +72,14 @@ func TestAWriteIsMissingWhileAStoreWithoutAVersionWorksOffItsQueue(t *testing.T)
 	missing := idle.awaitUpdate(withVersion("a", "20", "gold"))[0]
 	idle.progress.noteEvent(watch.Added, "20", time.Now())
 	for _, handled := range []string{"11", "12", "13", "21"} {
-		if missing.hasEnded {
+		if missing.state() == writeSeen {
 			t.Fatal("the wait has ended before", handled)
 		}
 		idle.onAdd(withVersion("b", handled), false)
 		idle.advance(snapshot{watched: "20"}, time.Now())
 		idle.check("a", 0)
 	}
-	if !missing.hasEnded {
+	if missing.state() != writeSeen {
 		t.Error("the store has passed the write")
 	}
 }
@@ -95,8 +95,8 @@ func TestAListEndsNoWaitUntilTheStoreHasIt(t *testing.T) {
 		for _, stored := range []string{before, "50"} {
 			idle.advance(snapshot{watched: "50", stored: stored}, now)
 			idle.check("a", 0)
-			if missing.hasEnded != (stored == "50") {
-				t.Errorf("with a store at %s, the wait has ended: %v", stored, missing.hasEnded)
+			if missing.state() == writeSeen != (stored == "50") {
+				t.Errorf("with a store at %s, the wait has ended: %v", stored, missing.state() == writeSeen)
 			}
 		}
 	}

@@ -49,48 +49,44 @@ type cachedRead struct {
 }
 
 // affectingWrites returns the missing writes that could change the result, and that the overlay lacks.
-func (r cachedRead) affectingWrites(from *informer) []*missingWrite {
+func (r cachedRead) affectingWrites(from *informer) []*ownWrite {
 	// Selectors are evaluated without the mutex, because an index function is the program's own code.
-	return slices.DeleteFunc(r.awaited(from), func(missing *missingWrite) bool {
+	return slices.DeleteFunc(r.awaited(from), func(missing *ownWrite) bool {
 		return r.options != nil && !r.mayChange(missing)
 	})
 }
 
-func (r cachedRead) awaited(from *informer) []*missingWrite {
+func (r cachedRead) awaited(from *informer) []*ownWrite {
 	from.mu.Lock()
 	defer from.mu.Unlock()
-	var found []*missingWrite
+	var found []*ownWrite
 	if r.options == nil {
 		// The cache ignores the namespace of a cluster-scoped type.
-		found = appendCertain(found, from.missing[r.key.Name])
+		found = appendAwaited(found, from.writes[r.key.Name])
 		if r.key.Namespace != "" {
-			found = appendCertain(found, from.missing[r.key.String()])
+			found = appendAwaited(found, from.writes[r.key.String()])
 		}
 		return found
 	}
-	for key, writes := range from.missing {
+	for key, writes := range from.writes {
 		if namespace, _, _ := toolscache.SplitMetaNamespaceKey(key); cmp.Or(r.key.Namespace, namespace) == namespace {
-			found = appendCertain(found, writes)
+			found = appendAwaited(found, writes)
 		}
 	}
 	return found
 }
 
-// appendCertain stops at a write that may never arrive, because the later ones of its key only end after it.
-func appendCertain(to, writes []*missingWrite) []*missingWrite {
-	for _, missing := range writes {
-		if !missing.isCertain {
-			break
-		}
-		if !missing.isOverlaid {
-			to = append(to, missing)
+func appendAwaited(to, writes []*ownWrite) []*ownWrite {
+	for _, row := range writes {
+		if row.isAwaited() {
+			to = append(to, row)
 		}
 	}
 	return to
 }
 
 // mayChange is true if the object matches before or after the write, since it may be entering or leaving.
-func (r cachedRead) mayChange(missing *missingWrite) bool {
+func (r cachedRead) mayChange(missing *ownWrite) bool {
 	switch {
 	case missing.previous != nil && r.selects(missing.informer, missing.previous) != noMatch:
 		return true

@@ -38,6 +38,7 @@ type cluster struct {
 	specialPeriods []time.Duration
 	scheme         *runtime.Scheme
 	listVersions   versionLister
+	listObjects    objectLister
 	// readLive has the types in the client's DisableFor. No reconcile waits for such a type, unless the program turns
 	// out to read it from the cache in some other way.
 	readLive map[schema.GroupKind]*atomic.Bool
@@ -55,6 +56,8 @@ type cluster struct {
 
 	// Only the manager's cluster has controllers, which maps the name of each running gate to that gate.
 	controllers sync.Map
+	// election is nil without leader election.
+	election *election
 	// troubleAt is when a request last found an API server unavailable or overloaded, or nil.
 	troubleAt atomic.Pointer[time.Time]
 	// lifetime ends when the manager's Start returns.
@@ -72,10 +75,11 @@ type cluster struct {
 
 // policy is the result of the Settings, and applies to all caches of a manager.
 type policy struct {
-	limits      limits
-	timing      watchTiming
-	renews      bool
-	delaysReads bool
+	limits        limits
+	timing        watchTiming
+	renews        bool
+	delaysReads   bool
+	waitsForCache bool
 	// auditEvery is 0 without audits.
 	auditEvery     time.Duration
 	firstListLimit time.Duration
@@ -115,8 +119,9 @@ func cover(name string, config *rest.Config, options *cache.Options, with policy
 }
 
 // connect takes the HTTP client of the cache, for the package's own lists.
-func (c *cluster) connect(config *rest.Config, httpClient *http.Client) (err error) {
-	c.listVersions, err = newVersionLister(config, httpClient)
+func (c *cluster) connect(config *rest.Config, httpClient *http.Client) error {
+	api, err := newListClient(config, httpClient)
+	c.listVersions, c.listObjects = api.versions, api.objects
 	return err
 }
 
@@ -179,18 +184,22 @@ func (c *cluster) ofManager() *cluster {
 
 // limits end each wait.
 type limits struct {
-	// wait is for a write that the cache must receive.
+	// wait is for a write that the cache must receive, or that the API server is asked about.
 	wait time.Duration
-	// doubt is for a write that it may never receive.
+	// doubt is for any other write.
 	doubt time.Duration
-	// deletion is for a write that reads already show, if the waiting object is being deleted.
-	deletion time.Duration
+	// hold is for how long a write holds its object although reads show it.
+	hold time.Duration
+	// event is for how long a lookup waits for the event that would make it unnecessary.
+	event time.Duration
 	// check is the time between two polls of an informer.
 	check time.Duration
 }
 
-func (l limits) of(missing *missingWrite) time.Duration {
-	if missing.isCertain {
+// of needs the informer's mutex.
+func (l limits) of(row *ownWrite) time.Duration {
+	isAsked := row.lookup.head > 0 || !row.lookup.plannedAt.IsZero()
+	if row.isCertain || isAsked || row.lookup.readsBack {
 		return l.wait
 	}
 	return l.doubt
@@ -241,6 +250,8 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		followed.cachedType = kind
 		followed.objectType = reflect.TypeOf(example)
 		followed.isOverlaid = timesHandlers
+		// controller-runtime starts with only the namespace index, and the program adds its own through our wrapper.
+		followed.storeLock.isHarmless.Store(timesHandlers && c.relays == nil)
 		followed.isReadLive = c.readLive[kind.GroupKind()]
 		followed.audit = newAudit(followed)
 		followed.syncPeriod = c.withoutJitter(resync)
@@ -260,14 +271,14 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 func (c *cluster) informersFor(written target) []*informer {
 	var found []*informer
 	for _, each := range allInformers.list() {
-		// A mirror has a write before the store does, so it can't end a wait.
-		ignoresWrites := each.isExempt || each.relay != nil
-		if each.cluster.root() != c.root() || ignoresWrites || !each.hasAnswer.Load() || each.isUnordered.Load() {
-			continue
-		}
-		if scope := each.scope.Load(); scope != nil && scope.covers(written) {
+		if each.cluster.root() == c.root() && each.receivesWrites() && each.scope.Load().covers(written) {
 			found = append(found, each)
 		}
 	}
 	return found
+}
+
+func (i *informer) receivesWrites() bool {
+	// A mirror has a write before the store does, so it can't end a wait.
+	return !i.isExempt && i.relay == nil && i.hasAnswer.Load() && !i.isUnordered.Load() && i.scope.Load() != nil
 }

@@ -5,8 +5,8 @@
 //
 // The manager's client writes to the API server, but reads from informers, which learn of the write a little later. A
 // reconcile that starts in between misses what the previous one has done, and may for example create a second child.
-// This package delays that reconcile until the informers have caught up. Other objects are reconciled meanwhile.
-// Any cached read includes the writes that the process has completed, and a cache that is proven stale lists again.
+// With this package, any cached read includes the writes that the process has completed. That reconcile also waits for
+// the informers: briefly, or until they catch up if reads can't show a write. A cache that is proven stale lists again.
 //
 // Create the manager with [NewManager], and put a [Gate] around each Reconciler:
 //
@@ -24,10 +24,10 @@
 // Pass the context of the reconcile to each write: it tells the package which object must wait.
 //
 // To read the source, follow a write. transport.go sees its response, and write.go finds out what it has done.
-// source.go and scope.go know which informers must receive it, and missing.go notices when they have. Until then,
-// queue.go and hold.go keep the object from the workers, and staleness.go reports how far the cache is behind.
-// covered_cache.go sees each read, and overlay.go corrects it with the responses. Where a response doesn't tell the
-// result, cached_read.go finds the reads that it affects, and read_wait.go makes them wait.
+// source.go and scope.go know which informers must receive it. Each has a table, own_writes.go, in which the write goes
+// through the states of own_write.go. queue.go and hold.go keep the object from the workers, and staleness.go reports
+// how far the cache is behind. covered_cache.go sees each read, and overlay.go corrects it with the responses. Where a
+// response doesn't tell the result, lookup.go asks the API server, or read_wait.go makes the read wait.
 //
 // Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
 // progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,

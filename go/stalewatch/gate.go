@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Gate delays the reconcile of an object while a cache lacks what an earlier reconcile of that object has written, for
-// at most [Settings.MaxWait]. The object occupies no worker meanwhile. One that is being deleted waits for at most 5
-// seconds, if its reads show those writes anyway.
+// Gate delays the reconcile of an object while a cache lacks what an earlier reconcile of that object has written. That
+// takes a quarter of a second at most if reads show those writes anyway, and otherwise up to [Settings.MaxWait]. The
+// object occupies no worker meanwhile. A new leader first waits for the writes of the previous one.
 //
 // A Gate belongs to one controller. Make it the controller's Reconciler, and create the controller with [Gate.Options].
 type Gate[request comparable] struct {
@@ -41,8 +41,15 @@ type Gate[request comparable] struct {
 	// expectsCall is true from the creation of its queue until the first reconcile.
 	expectsCall atomic.Bool
 	// cluster is nil until the gate knows its manager.
-	cluster   atomic.Pointer[cluster]
-	isStopped atomic.Bool
+	cluster atomic.Pointer[cluster]
+	// lifetime ends with the controller.
+	lifetime context.Context
+	end      context.CancelFunc
+	// needsElection means that the controller is known to run only in the leader.
+	needsElection atomic.Bool
+	takeover      sync.Once
+	// isBehindLeader means that the controller has stopped before its caches had the previous leader's writes.
+	isBehindLeader bool
 
 	mu sync.Mutex
 	// queue is that of the controller. It is nil if the controller has neither the gate's options nor its Source.
@@ -75,6 +82,7 @@ func newGate[request comparable](name string, reconciler reconcile.TypedReconcil
 		objects:    map[request]*object{},
 		written:    map[schema.GroupResource]bool{},
 	}
+	gate.lifetime, gate.end = context.WithCancel(context.Background())
 	gate.causes.origins.controller = name
 	gate.causes.loops.gauge = writeLoopObjects.WithLabelValues(name)
 	gate.running.limit = stuckAfter
@@ -139,6 +147,9 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 		g.logMissingSetup(ctx)
 		g.stopWithManager(clusterFrom(ctx))
 	})
+	if !g.awaitEarlierLeaders() {
+		return reconcile.Result{}, nil
+	}
 	// The queue of Options hands out no object that must wait. Any other queue does.
 	if _, isHeld := g.hold(ctx, req, 0); isHeld {
 		return g.resultOfSkip(req), nil
@@ -150,7 +161,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 	if span.IsRecording() {
 		current.request = req
 	}
-	current.follow = func(resource schema.GroupResource, writes []*missingWrite) {
+	current.follow = func(resource schema.GroupResource, writes []*ownWrite) {
 		g.follow(current.Context, req, resource, writes)
 	}
 	// A panic leaves this error in place, and continues to the controller.
@@ -162,7 +173,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 		g.running.remove(current)
 		current.end()
 		g.finish(req, span, current, begun, result, err)
-		if g.isStopped.Load() {
+		if g.lifetime.Err() != nil {
 			g.releaseResources()
 		}
 	}()
@@ -211,6 +222,7 @@ func (g *Gate[request]) begin(ctx context.Context, req request) (context.Context
 	// Writes can be missing here only with MeasureOnly.
 	if len(state.missing) > 0 {
 		state.startWaits(ctx, identityOf(g.name, req))
+		g.releaseLater(req, state)
 	}
 	g.intervals.end(state.requeue, begun.at)
 	begun.retries = state.retries

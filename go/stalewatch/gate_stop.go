@@ -6,7 +6,7 @@ import "context"
 
 // stop is for the end of the gate's controller.
 func (g *Gate[request]) stop() {
-	g.isStopped.Store(true)
+	g.end()
 	g.dropRequeues()
 	g.releaseResources()
 }

@@ -139,7 +139,7 @@ func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
 }
 
 func TestAWaitHasALimit(t *testing.T) {
-	o := start(t, setup{limits: limits{wait: time.Second, doubt: time.Hour, check: 10 * time.Millisecond}})
+	o := start(t, setup{limits: limits{wait: time.Second, check: 10 * time.Millisecond}, settings: Settings{WaitForCache: true}})
 	o.hold()
 	o.write(o.createChild)
 	if o.isSkipped("owner") {

@@ -102,6 +102,11 @@ type timedInformer[options any] struct {
 	addWithOptions func(eventHandler, options) (registration, error)
 }
 
+func (t *timedInformer[options]) AddIndexers(indexers toolscache.Indexers) error {
+	t.handlers.informer.storeLock.isHarmless.Store(false)
+	return t.SharedIndexInformer.AddIndexers(indexers)
+}
+
 func (t *timedInformer[options]) AddEventHandler(handler eventHandler) (registration, error) {
 	return t.handlers.add(handler, t.SharedIndexInformer.AddEventHandler)
 }

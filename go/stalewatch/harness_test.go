@@ -43,8 +43,8 @@ var (
 	live         client.Client
 	spans        = &spanRecorder{}
 	operators    atomic.Int32
-	never        = limits{wait: time.Hour, doubt: time.Hour, deletion: time.Hour, check: time.Hour}
-	polling      = limits{wait: time.Hour, doubt: time.Hour, deletion: time.Hour, check: 10 * time.Millisecond}
+	never        = limits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: time.Hour}
+	polling      = limits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: 10 * time.Millisecond}
 )
 
 // TestMain needs etcd and kube-apiserver, as envtest does.

@@ -13,7 +13,7 @@ import (
 
 // follow makes later reconciles of the request wait for the writes. ctx is that of the reconcile that has sent them.
 func (g *Gate[request]) follow(
-	ctx context.Context, req request, resource schema.GroupResource, writes []*missingWrite,
+	ctx context.Context, req request, resource schema.GroupResource, writes []*ownWrite,
 ) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -21,16 +21,16 @@ func (g *Gate[request]) follow(
 		g.written[resource] = true
 		createWaitSeries(g.name, resource, g)
 	}
-	for _, missing := range writes {
-		onEnd := func() {
-			if missing.hasTimedOut {
-				reportTimeout(ctx, g.name, missing)
-			}
-			g.release(req, resource, missing)
+	for _, row := range writes {
+		onChange := func() {
+			reportTimeout(ctx, g.name, row)
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			g.release(req)
 		}
-		if missing.notify(onEnd) {
+		if row.notify(onChange) {
 			state := g.stateOf(req)
-			state.missing = append(state.missing, missing)
+			state.missing = append(state.missing, row)
 		}
 	}
 }
@@ -43,21 +43,17 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 		return highest, false
 	}
 	// A store can be ahead of the events that its informer has delivered.
-	for _, missing := range writes {
-		missing.informer.check(missing.key, 0)
+	for _, row := range writes {
+		row.informer.check(row.key, 0)
+		row.informer.requestLookups([]*ownWrite{row})
 	}
-
-	_, writes = g.takeBack(req, priority)
-	recheckAfter := g.releaseIfDeleted(req, writes)
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.release(req)
 	state := g.objects[req]
 	if state == nil || len(state.missing) == 0 || g.MeasureOnly {
 		return highest, false
-	}
-	if recheckAfter > 0 {
-		g.recheckDeletion(req, state, recheckAfter)
 	}
 	ctx, span := g.startSpan(ctx, req, state, currentMoment())
 	defer span.End()
@@ -68,12 +64,13 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 	state.previous = newPredecessor(span, linkSkip, 0)
 	state.isHeld = true
 	state.priority = highest
+	g.releaseLater(req, state)
 	return highest, true
 }
 
 // takeBack ends an earlier hold, so that a write that arrives now does not cause a second reconcile. It returns the
-// higher of both priorities, and the writes that are still missing.
-func (g *Gate[request]) takeBack(req request, priority int) (int, []*missingWrite) {
+// higher of both priorities, and the writes that still hold the request.
+func (g *Gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
@@ -84,29 +81,28 @@ func (g *Gate[request]) takeBack(req request, priority int) (int, []*missingWrit
 		priority = max(priority, state.priority)
 		state.isHeld = false
 	}
+	g.release(req)
 	return priority, slices.Clone(state.missing)
 }
 
-// release forgets a write. If it was the last one of an object that is held, release enqueues the object.
-func (g *Gate[request]) release(req request, resource schema.GroupResource, ended *missingWrite) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+// release forgets the writes that no longer hold the request. If it's held and none is left, release enqueues it. The
+// caller holds the mutex.
+func (g *Gate[request]) release(req request) {
 	state := g.objects[req]
-	// A deletion may have released the write just as it arrived.
-	if state == nil || !slices.Contains(state.missing, ended) {
+	if state == nil || len(state.missing) == 0 {
 		return
 	}
-	state.missing = slices.DeleteFunc(state.missing, func(other *missingWrite) bool { return other == ended })
-	isOfType := func(other *missingWrite) bool { return other.scope.GroupResource() == resource }
-	if wait, isWaiting := state.waits[resource]; isWaiting && !slices.ContainsFunc(state.missing, isOfType) {
-		delete(state.waits, resource)
-		histogram := waitSeconds.WithLabelValues(g.name, resource.Group, resource.Resource)
-		observeWithExemplar(histogram, time.Since(wait.since), wait.span.SpanContext())
-		wait.span.End()
+	now := time.Now()
+	state.missing = slices.DeleteFunc(state.missing, func(row *ownWrite) bool { return row.holdsFor(now) <= 0 })
+	for resource, wait := range state.waits {
+		if !slices.ContainsFunc(state.missing, func(row *ownWrite) bool { return row.scope.GroupResource() == resource }) {
+			delete(state.waits, resource)
+			histogram := waitSeconds.WithLabelValues(g.name, resource.Group, resource.Resource)
+			observeWithExemplar(histogram, now.Sub(wait.since), wait.span.SpanContext())
+			wait.span.End()
+		}
 	}
-	if state.recheck != nil && len(state.missing) == 0 {
-		state.recheck.Stop()
-	}
+	g.releaseLater(req, state)
 	if state.previous.is(linkSkip) && len(state.missing) == 0 {
 		state.previous.endedAt = currentMoment()
 	}
@@ -117,6 +113,31 @@ func (g *Gate[request]) release(req request, resource schema.GroupResource, ende
 		}
 	}
 	g.prune(req, state)
+}
+
+// releaseLater ends a wait for writes that reads show, because no event may come for a long time. The caller holds the
+// mutex.
+func (g *Gate[request]) releaseLater(req request, state *object) {
+	if state.timer != nil {
+		state.timer.Stop()
+		state.timer = nil
+	}
+	if len(state.waits) == 0 {
+		return
+	}
+	now, longest, isLimited := time.Now(), time.Duration(0), false
+	for _, row := range state.missing {
+		if remaining := row.holdsFor(now); remaining != untilItChanges {
+			longest, isLimited = max(longest, remaining), true
+		}
+	}
+	if isLimited {
+		state.timer = time.AfterFunc(longest, func() {
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			g.release(req)
+		})
+	}
 }
 
 func (g *Gate[request]) longestWait(resource schema.GroupResource) time.Duration {
@@ -131,7 +152,11 @@ func (g *Gate[request]) longestWait(resource schema.GroupResource) time.Duration
 	return longest
 }
 
-func reportTimeout(ctx context.Context, controller string, missing *missingWrite) {
+// reportTimeout does nothing unless the write has ended a wait with its limit.
+func reportTimeout(ctx context.Context, controller string, missing *ownWrite) {
+	if missing.state() < writeOverdue || !missing.hasTimedOut {
+		return
+	}
 	resource := missing.scope.GroupResource()
 	waited := time.Since(missing.since).Round(time.Second)
 	logger := log.FromContext(ctx, "resource", resource.String(), "key", missing.key, "waited", waited.String())

@@ -61,7 +61,7 @@ type informer struct {
 	storeLock     foreignLock
 	// objects is the size of the store, counted from its events so that a scrape needn't list it.
 	objects atomic.Int64
-	// awaitedCount is the number of missing writes that the overlay lacks, for reads that don't take the mutex.
+	// awaitedCount is the number of writes that a read may have to wait for, for reads that don't take the mutex.
 	awaitedCount atomic.Int32
 	readDelay    readDelay
 	// snapshot is the last result of look.
@@ -79,9 +79,9 @@ type informer struct {
 	loggedReason string
 
 	mu sync.Mutex
-	// missing has the writes of each key that the store lacks, the oldest first. They end in that order: while a create
-	// is missing, the absence of the object says nothing about a later write.
-	missing map[string][]*missingWrite
+	// writes is the table of the writes that the store lacks, by key, the oldest first.
+	writes  map[string][]*ownWrite
+	lookups lookups
 	// removals has the objects that have left the store since the last poll, and olderRemovals those of the period
 	// before. An event can be faster than the response to its write, and nothing in the store would tell of it.
 	removals      map[string]removal
@@ -107,8 +107,7 @@ func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 }
 
 func (i *informer) register() {
-	i.missing = map[string][]*missingWrite{}
-	i.overdue = map[string]*missingWrite{}
+	i.writes = map[string][]*ownWrite{}
 	i.isFollowed.Store(true)
 	allInformers.add(i)
 	i.poller.init(i.cluster.limits.check, i.poll)
@@ -215,15 +214,12 @@ func (i *informer) advance(seen snapshot, now time.Time) []string {
 	i.removals = nil
 	i.noteVersion(i.reached(seen.stored), now)
 	i.noteRelisted()
-	keys := make([]string, 0, len(i.missing)+len(i.overdue))
-	for key := range i.missing {
-		keys = append(keys, key)
-	}
-	for key := range i.overdue {
+	keys := make([]string, 0, len(i.writes))
+	for key := range i.writes {
 		keys = append(keys, key)
 	}
 	for key := range i.overlay.snapshot() {
-		if len(i.missing[key]) == 0 {
+		if len(i.writes[key]) == 0 {
 			keys = append(keys, key)
 		}
 	}
@@ -264,10 +260,11 @@ func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 	if isChange {
 		i.backlog.noteHandled(versionOf(object))
 	}
-	lacksWrites := len(i.missing)+len(i.overdue) > 0
+	lacksWrites := len(i.writes) > 0
 	i.mu.Unlock()
 	if lacksWrites || i.overlay.count.Load() > 0 {
 		i.check(keyOf(object), versionOf(object))
+		i.checkNameless(object.GetNamespace())
 	}
 }
 
@@ -295,6 +292,7 @@ func (i *informer) noteRemoval(object metav1.Object) {
 	i.removals[key] = removal{uid: object.GetUID(), version: versionOf(object)}
 	i.mu.Unlock()
 	i.check(key, 0)
+	i.checkNameless(object.GetNamespace())
 }
 
 // storeEntry is what a store has under one key, and its version from just before.

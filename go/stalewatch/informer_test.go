@@ -48,9 +48,8 @@ func idleInformer() *informer {
 	idle := &informer{
 		cluster: &cluster{policy: policy{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}}},
 		shared:  &fakeInformer{store: store, isSynced: true},
-		missing: map[string][]*missingWrite{},
+		writes:  map[string][]*ownWrite{},
 	}
-	idle.overdue = map[string]*missingWrite{}
 	idle.audit = newAudit(idle)
 	idle.startedAt = time.Now()
 	idle.movedAt = idle.startedAt
@@ -71,7 +70,12 @@ func (i *informer) put(t *testing.T, object *corev1.ConfigMap) {
 	}
 }
 
-func (i *informer) awaitUpdate(object *corev1.ConfigMap) []*missingWrite {
+// await takes the response to a write that can't enter the overlay.
+func (i *informer) await(writes []write, before metav1.Object) []*ownWrite {
+	return (&ownWrite{informer: i, before: before}).answer(writes)
+}
+
+func (i *informer) awaitUpdate(object *corev1.ConfigMap) []*ownWrite {
 	return i.await([]write{writeOf(object, false)}, nil)
 }
 
@@ -80,13 +84,13 @@ func TestAWriteBehindAMissingCreateOutlastsIt(t *testing.T) {
 	missing := append(idle.awaitUpdate(withVersion("a", "10", "gold")), idle.awaitUpdate(withVersion("a", "11"))...)
 	idle.put(t, withVersion("a", "10", "gold"))
 	idle.check("a", 10)
-	if len(missing) != 2 || !missing[0].hasEnded || missing[1].hasEnded {
+	if len(missing) != 2 || missing[0].state() != writeSeen || missing[1].state() == writeSeen {
 		t.Fatal("only the create must have arrived")
 	}
 }
 
 func TestAnOldObjectOutranksTheVersionOfItsCache(t *testing.T) {
-	written := &missingWrite{write: writeOf(withVersion("a", "11"), false), isSelected: true}
+	written := &ownWrite{write: writeOf(withVersion("a", "11"), false), isSelected: true}
 	if written.isShownBy(cacheView{cached: withVersion("a", "10"), reached: 12}) {
 		t.Error("the object is older than the write")
 	}

@@ -20,6 +20,8 @@ const (
 type foreignLock struct {
 	// blockedSince is the start of a read that has exceeded its limit and still waits, or nil.
 	blockedSince atomic.Pointer[time.Time]
+	// isHarmless means that none of the program's code runs under it, so a read needs no goroutine of its own.
+	isHarmless atomic.Bool
 }
 
 func (l *foreignLock) blockedFor(now time.Time) time.Duration {
@@ -32,6 +34,9 @@ func (l *foreignLock) blockedFor(now time.Time) time.Duration {
 // readBehind calls a function that takes the lock once, and returns false if that needs longer than the limit. While
 // such a call still waits, later ones fail at once.
 func readBehind[value any](lock *foreignLock, limit time.Duration, read func() value) (result value, isRead bool) {
+	if lock.isHarmless.Load() {
+		return read(), true
+	}
 	began := time.Now()
 	if lock.blockedFor(began) >= limit {
 		return result, false

@@ -19,8 +19,8 @@ import (
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
 // That covers the manager's client, and any client that is built from GetConfig. Until then, cached reads return the
-// result of the write. It starts no informer. Its only requests are version checks, audits, watches that replace a
-// quiet one in case that is frozen, and a relist once a cache is proven stale.
+// result of the write. It starts no informer. Its only requests are version checks, audits, lists that stand in for a
+// late event, watches that replace a quiet one in case that is frozen, and a relist once a cache is proven stale.
 //
 // The name is the label "name" of the metrics about caches. That of the first manager also names the program in alerts
 // and dashboards.
@@ -31,9 +31,13 @@ func NewManager(name string, config *rest.Config, options manager.Options) (mana
 // Settings change what the gates of a manager wait for, and how its caches heal. The zero value is the recommended
 // setup.
 type Settings struct {
-	// MaxWait is the longest time for which a write delays the reconciles of its object. After that they run, although
-	// the cache is stale. The default is 5 minutes.
+	// MaxWait is the longest time for which a write that reads can't show delays the reconciles of its object. After
+	// that they run, although the cache is stale. The default is 5 minutes.
 	MaxWait time.Duration
+	// WaitForCache holds an object until the cache has its writes, even if cached reads already show them. Set it if a
+	// Reconciler reads an informer's store, or something that an event handler maintains. The package notices by itself
+	// if the program has its own NewInformer or its own type of cache, or uses [GateQueue].
+	WaitForCache bool
 	// Exempt has an empty object of each type whose writes are not followed, in any version and form. They delay no
 	// reconcile, change no read, and are no evidence of a stale cache. Use it for a type whose cache drops events for a
 	// reason that its requests do not show. Types in the client's DisableFor need no entry here.
@@ -46,7 +50,8 @@ type Settings struct {
 	// 70 to 90 seconds as soon as a new one works, without a list.
 	DisableWatchRenewal bool
 	// DisableReadWait lets cached reads return at once. By default, a Get or List waits for up to 2 seconds per reconcile
-	// after a write whose response doesn't tell what the cache will hold, such as an eviction.
+	// after a write whose response doesn't tell what the cache will hold, such as one in another API version. After a
+	// scale, an eviction, a binding or a collection delete, it waits for the event or a list of those objects.
 	DisableReadWait bool
 }
 
@@ -64,14 +69,18 @@ func (s Settings) limits() (limits, error) {
 		return limits{}, fmt.Errorf("MaxWait is %v, but must not be negative", s.MaxWait)
 	}
 	wait := cmp.Or(s.MaxWait, defaultMaxWait)
-	return limits{wait: wait, doubt: min(wait, maxDoubt), deletion: maxDeletionWait, check: time.Second}, nil
+	return limits{
+		wait: wait, doubt: min(wait, maxDoubt), hold: min(wait, shortHold), event: eventWait, check: time.Second,
+	}, nil
 }
 
 const (
 	defaultMaxWait = 5 * time.Minute
 	maxDoubt       = 5 * time.Second
-	// maxDeletionWait is enough for a healthy watch, and short for someone who is waiting for kubectl delete.
-	maxDeletionWait = 5 * time.Second
+	// A healthy watch is faster than shortHold, so most reconciles read a plain snapshot.
+	shortHold = 250 * time.Millisecond
+	// eventWait leaves time for a list within shortHold.
+	eventWait = 100 * time.Millisecond
 	// defaultSyncPeriod is that of controller-runtime.
 	defaultSyncPeriod = 10 * time.Hour
 )
@@ -86,6 +95,7 @@ func (s Settings) policy(limits limits, logger logr.Logger) policy {
 
 		auditEvery:     max(0, cmp.Or(s.AuditEvery, defaultAuditEvery)),
 		delaysReads:    !s.DisableReadWait,
+		waitsForCache:  s.WaitForCache,
 		firstListLimit: defaultFirstListLimit,
 	}
 }
@@ -124,6 +134,16 @@ func (s Settings) newManager(
 	}
 	if err := cluster.connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
+	}
+	if options.LeaderElection {
+		cluster.election = &election{}
+		noteWin := func(context.Context) error {
+			cluster.election.win(cluster)
+			return nil
+		}
+		if err := created.Add(manager.RunnableFunc(noteWin)); err != nil {
+			return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
+		}
 	}
 	return &clusterManager{Manager: created, cluster: cluster}, nil
 }

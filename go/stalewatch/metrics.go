@@ -27,7 +27,7 @@ var (
 	skips = counter("stale_sync_skips_total",
 		"Total reconciles skipped because the cache did not yet contain the controller's latest writes.", byType...)
 	waitSeconds = histogram("stale_sync_wait_seconds",
-		"Time from the first skipped reconcile of a key until the cache contained the controller's writes.", byType,
+		"Time from the first skipped reconcile of a key until the controller's writes no longer held it back.", byType,
 		0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300)
 	timeouts = counter("stalewatch_stale_sync_timeouts_total",
 		"Total writes whose wait has reached its limit, by whether the cache must receive them.",

@@ -14,7 +14,8 @@ import (
 
 // object is what the gate keeps between two reconciles of a request.
 type object struct {
-	missing []*missingWrite
+	// missing has the rows of the informers' tables that may hold the request.
+	missing []*ownWrite
 	// waits has an entry for each type from the first skip until the last write of that type has arrived.
 	waits    map[schema.GroupResource]wait
 	requeue  *requeue
@@ -23,8 +24,8 @@ type object struct {
 	// isHeld means that the request has left the queue without a reconcile. The gate must add it again, with priority.
 	isHeld   bool
 	priority int
-	// recheck is nil until a wait could be shortened by a deletion.
-	recheck *time.Timer
+	// timer is nil unless the request is waiting for a write that reads show.
+	timer *time.Timer
 }
 
 type wait struct {

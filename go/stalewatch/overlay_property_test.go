@@ -49,12 +49,24 @@ type story struct {
 	floors map[string]int
 	// awaited has the writes that the overlay has left to a wait.
 	awaited []awaitedWrite
-	steps   []string
+	// gated has the writes that still hold back a reconcile.
+	gated []gatedWrite
+	// onList runs between the API server's answer to a lookup and its arrival.
+	onList func()
+	steps  []string
 }
 
 type awaitedWrite struct {
 	name    string
 	version int
+}
+
+// gatedWrite is a request that has changed these names at most, when the API server was at this version.
+type gatedWrite struct {
+	rows       []*ownWrite
+	names      []string
+	version    int
+	isNameless bool
 }
 
 // storeReader stands in for controller-runtime's cache.
@@ -90,21 +102,31 @@ func overlaidInformer() *informer {
 	idle.cachedType = idle.cluster.typeOf(&corev1.ConfigMap{})
 	idle.objectType = reflect.TypeFor[*corev1.ConfigMap]()
 	idle.isOverlaid = true
+	idle.cluster.lifetime = context.Background()
 	idle.overlay.endList("1")
 	return idle
 }
 
 // send begins a write. Its result takes the response, and says whether reads show it.
 func (i *informer) send(method, name string) func(response runtime.Object) bool {
-	written := target{name: name}
-	sent, before := i.beginFlight(written), i.get(name)
+	answer := i.sendTo(method, target{name: name})
 	return func(response runtime.Object) bool {
-		defer i.overlay.endFlight(sent)
+		rows := answer(response)
+		return len(rows) == 0 || rows[0].state() >= writeShown
+	}
+}
+
+// sendTo is like send, but its result takes nil for a lost response, and returns the rows of the table.
+func (i *informer) sendTo(method string, written target) func(response runtime.Object) []*ownWrite {
+	sent := i.beginWrite(written)
+	inFlight := sent.flight
+	return func(response runtime.Object) []*ownWrite {
+		defer i.overlay.endFlight(inFlight)
+		if response == nil {
+			return sent.answer(unknownWrite(written))
+		}
 		body, _ := json.Marshal(response)
-		done := parseWrites(method, written, &metav1.DeleteOptions{}, body)[0]
-		isShown := i.overlayWrite(sent, done, before)
-		i.check(done.key, 0)
-		return isShown
+		return sent.answer(parseWrites(method, written, &metav1.DeleteOptions{}, body))
 	}
 }
 
@@ -181,6 +203,134 @@ func (s *story) write(isOwn bool) {
 	})
 }
 
+// writeBlindly makes a write whose response doesn't have the result.
+func (s *story) writeBlindly() {
+	name := storyNames[s.random.IntN(len(storyNames))]
+	old, names := s.states[s.head()][name], []string{name}
+	kind := []string{"lost", "lost", "leader", "scale", "eviction", "binding", "collection"}[s.random.IntN(7)]
+	method, written := http.MethodPost, target{name: name, subresource: kind}
+	switch {
+	case kind == "leader", old == nil:
+		written = target{}
+	case kind == "collection":
+		method, written = http.MethodDelete, target{}
+	}
+	if s.losesEvents || (written.name != "" && kind != "lost" && s.describeShown(name) != describe(old)) {
+		// The gate can't know of a lost event, or of which object the API server has under a name that reads don't show.
+		return
+	}
+	answer := s.followed.sendTo(method, written)
+	var response runtime.Object
+	switch {
+	case kind == "leader":
+		names = storyNames
+	case old == nil:
+		s.change(name, http.MethodPost)
+	case kind == "lost":
+		s.change(name, []string{http.MethodPut, http.MethodDelete}[s.random.IntN(2)])
+	case kind == "eviction":
+		s.change(name, http.MethodDelete)
+		response = &metav1.Status{}
+	case kind == "collection":
+		s.change(name, http.MethodDelete)
+		response = &corev1.ConfigMapList{Items: []corev1.ConfigMap{*old}}
+	default:
+		changed := old.DeepCopy()
+		s.commit(name, changed)
+		response = &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: name, UID: old.UID, ResourceVersion: changed.ResourceVersion}}
+	}
+	version := s.head()
+	s.note("own %s of %s at %d", kind, name, version)
+	s.responses = append(s.responses, func() {
+		s.note("response of %s at %d", kind, version)
+		rows := answer(response)
+		for _, row := range rows {
+			// Only a Pod shows that it's bound.
+			if kind == "binding" {
+				row.shows = func(cached metav1.Object) bool { return versionOf(cached) >= uint64(version) }
+			}
+		}
+		if kind != "binding" || len(rows) > 0 {
+			s.gated = append(s.gated, gatedWrite{rows, names, version, written.name == "" && response == nil})
+		}
+	})
+}
+
+// lookUp sends the next list, as the informer's own goroutine would.
+func (s *story) lookUp() {
+	i := s.followed
+	i.mu.Lock()
+	i.lookups.due = nil
+	for _, each := range s.gated {
+		for _, row := range each.rows {
+			if row.state() < writeShown && (row.lookup.readsBack || (row.state() == writeUnknown && row.lookup.lacking == nil)) {
+				row.lookup.plannedAt = time.Now()
+				i.lookups.due = append(i.lookups.due, row)
+			}
+		}
+	}
+	if len(i.lookups.due) == 0 {
+		i.mu.Unlock()
+		return
+	}
+	next := i.nextBatch()
+	i.mu.Unlock()
+	s.note("look up %q at %d", next.scope.fields, s.head())
+	if next.readsBack {
+		i.readBack(next)
+	} else {
+		i.verify(next)
+	}
+}
+
+// list answers a lookup. Other steps happen while the response is on its way.
+func (s *story) list(of *scope) (version string, items []*corev1.ConfigMap) {
+	for _, name := range storyNames {
+		if object := s.selected(s.head(), name); object != nil && of.matches(object) == certainMatch {
+			items = append(items, object)
+		}
+	}
+	defer s.onList()
+	return strconv.Itoa(s.head()), items
+}
+
+func (s *story) serveLookups() {
+	s.followed.cluster.listVersions = func(_ context.Context, of *scope, _ metav1.ListOptions) (versionList, error) {
+		version, items := s.list(of)
+		list := versionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, objects: map[string]uint64{}}
+		for _, item := range items {
+			list.objects[item.Name] = versionOf(item)
+		}
+		return list, nil
+	}
+	s.followed.cluster.listObjects = func(_ context.Context, of *scope, _ metav1.ListOptions, _ bool) (list objectList, err error) {
+		version, items := s.list(of)
+		body, _ := json.Marshal(items)
+		list.Metadata.ResourceVersion = version
+		return list, json.Unmarshal(body, &list.Items)
+	}
+}
+
+// openGate requires of later reads that they show each write which no longer holds back a reconcile.
+func (s *story) openGate() {
+	s.gated = slices.DeleteFunc(s.gated, func(each gatedWrite) bool {
+		if slices.ContainsFunc(each.rows, func(row *ownWrite) bool { return row.state() < writeShown }) {
+			return false
+		}
+		s.note("released the write at %d", each.version)
+		for _, name := range each.names {
+			// If the request named no object, one that has come and gone unseen may still pass through the cache.
+			mayPass := each.isNameless && s.describeShown(name) == "nothing" && slices.ContainsFunc(s.states[each.version:], func(state map[string]*corev1.ConfigMap) bool {
+				return state[name] == nil || s.followed.scope.Load().matches(state[name]) == noMatch
+			})
+			if !mayPass {
+				s.floors[name] = max(s.floors[name], each.version)
+			}
+		}
+		return true
+	})
+}
+
 func (s *story) describeShown(name string) string {
 	object := &corev1.ConfigMap{}
 	if s.reader.Get(context.Background(), client.ObjectKey{Name: name}, object) != nil {
@@ -253,13 +403,14 @@ func (s *story) relist() {
 }
 
 func (s *story) poll() {
-	for key := range s.followed.overlay.snapshot() {
+	for _, key := range append([]string{""}, storyNames...) {
 		s.followed.check(key, 0)
 	}
 }
 
 // read requires that each name shows a state of the API server, from no earlier than the last write or read.
 func (s *story) read() {
+	s.openGate()
 	list := &corev1.ConfigMapList{}
 	if err := s.reader.List(context.Background(), list); err != nil {
 		s.Fatal(err)
@@ -318,6 +469,9 @@ func playStory(t *testing.T, seed uint64) {
 	if seed%2 == 0 {
 		followed.scope.Load().labels = labels.Everything()
 	}
+	followed.storeLock.isHarmless.Store(true)
+	// The story sends the lookups itself.
+	followed.cluster.limits.event, followed.cluster.limits.doubt = time.Hour, time.Hour
 	// Scrapes must leave it alone.
 	followed.poller.isIdle.Store(true)
 	followed.snapshot.Store(&snapshot{isStopped: true})
@@ -337,15 +491,27 @@ func playStory(t *testing.T, seed uint64) {
 		func() { runOne(&s.unhandled, 0) },
 		s.poll,
 		s.relist,
+		s.writeBlindly,
 	}
 	// Each story has its own pace for each action, so that some have a stalled watch and others slow responses.
 	weighted := slices.Clone(actions)
-	for index, most := range []int{4, 3, 8, 10, 20, 10, 3, 1} {
+	for index, most := range []int{4, 3, 8, 10, 20, 10, 3, 1, 4} {
 		weighted = append(weighted, slices.Repeat(actions[index:index+1], s.random.IntN(most))...)
 	}
-	for range 150 {
+	step := func() {
 		weighted[s.random.IntN(len(weighted))]()
 		s.read()
+	}
+	s.onList = func() {
+		for range s.random.IntN(8) {
+			step()
+		}
+	}
+	s.serveLookups()
+	for range 150 {
+		if step(); s.random.IntN(6) == 0 {
+			s.lookUp()
+		}
 	}
 
 	for len(s.responses) > 0 {
@@ -357,7 +523,14 @@ func playStory(t *testing.T, seed uint64) {
 		runOne(&s.queued, 0)
 		runOne(&s.unhandled, 0)
 	}
+	s.onList = func() {}
+	for range len(s.gated) {
+		s.lookUp()
+	}
 	s.poll()
+	if s.openGate(); len(s.gated) > 0 {
+		s.fail("the cache has caught up, but the write at %d still holds its object", s.gated[0].version)
+	}
 	for key := range followed.overlay.snapshot() {
 		followed.endWaits(key, 0, time.Now().Add(goneHolds))
 	}

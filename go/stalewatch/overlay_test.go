@@ -21,7 +21,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 const correctedMetric = "stalewatch_corrected_reads_total"
@@ -255,57 +254,6 @@ func TestMeasureOnlyGetsPlainReads(t *testing.T) {
 		return nil
 	})
 	o.expectNames("child", &corev1.ConfigMapList{})
-}
-
-func TestAReconcileSeesItsWriteAfterTheGateHasGivenUp(t *testing.T) {
-	t.Parallel()
-	o := start(t, setup{limits: limits{check: time.Hour}})
-	o.hold()
-	o.write(o.createChild)
-	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-		if names := o.names(ctx, &corev1.ConfigMapList{}); names != "child" {
-			t.Errorf("it sees %q", names)
-		}
-		return reconcile.Result{}, nil
-	})
-	o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", writeMissing)
-}
-
-func TestAStalledCacheDelaysADeletionOnlyBriefly(t *testing.T) {
-	owner := guarded()
-	owner.Name = "owner"
-	for name, each := range map[string]struct {
-		isDeleted, isLate bool
-		limit             time.Duration
-		send              func(context.Context, *operator) error
-		expected          string
-	}{
-		"a live object":           {false, true, 0, create(pod()), "held"},
-		"within the limit":        {true, false, time.Hour, create(pod()), "held"},
-		"at the limit":            {true, false, time.Second, create(pod()), "woken"},
-		"a late cache":            {true, true, time.Hour, create(pod()), "runs"},
-		"a write that reads lack": {true, true, 0, inTurn(create(pod()), evict(nil)), "held"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			with := setup{existing: []client.Object{owner.DeepCopy()}, cached: []client.Object{&corev1.Pod{}, &corev1.ConfigMap{}}, limits: never}
-			with.limits.deletion = each.limit
-			o := start(t, with)
-			o.hold()
-			o.write(func(ctx context.Context) error { return each.send(ctx, o) })
-			if each.isDeleted {
-				o.must(o.Delete(context.Background(), configMap("owner")))
-			}
-			if each.isLate {
-				o.informer().readDelay.noteMissing(time.Hour)
-			}
-			if each.expected != "woken" {
-				o.expectSkip(each.expected == "held")
-			} else if o.isSkipped("owner") {
-				o.expectWake()
-			}
-		})
-	}
 }
 
 func typedVersion(name string, version int) *corev1.ConfigMap {

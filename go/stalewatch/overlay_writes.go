@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// flight is a write whose response is still to come. The watch can be faster: if someone deletes the object right away,
+// flight belongs to a request whose response is still to come. The watch can be faster: if someone deletes the object right away,
 // the store lacks it before and after, and the response would bring it back. So a flight collects what it has missed.
 type flight struct {
 	// key is empty for a create, whose name may be generated.
@@ -123,6 +123,9 @@ func (o *overlay) change(sent *flight, key string, apply func(*entry)) bool {
 // resultOf returns what the store will hold after the write, which is nil if the selectors don't match.
 func (i *informer) resultOf(done write, selected *scope) (result client.Object, isKnown bool) {
 	matched := selected.matches(done.object)
+	if done.isListed {
+		matched = certainMatch
+	}
 	if matched == noMatch {
 		return nil, true
 	}

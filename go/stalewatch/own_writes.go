@@ -3,140 +3,70 @@
 package stalewatch
 
 import (
-	"cmp"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// missingWrite is a write that one informer lacks.
-type missingWrite struct {
-	write
-	informer *informer
-	scope    *scope
-	since    time.Time
-	// previous is what reads showed when the response arrived, and result is the object in the response. Each is nil if
-	// it's unknown, or if no read waits for the write.
-	previous *candidate
-	result   *candidate
-	// after is a version that the object is known to have had before the write, or 0.
-	after uint64
-	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
-	isSelected bool
-	// isUnseen means that the write has no version, and that the informer has yet to receive even the object itself.
-	isUnseen bool
-	// isCertain means that the informer must receive an event. Any other write is in doubt, and has a short limit.
-	isCertain bool
+// This file keeps an informer's table of the writes that its store lacks, and moves them through their states.
+//
+// Suppose that a reconcile creates a Job. The response goes into the overlay, so the write is shown. The gate holds the
+// Job's owner for a moment, and the age of the row is the cache's lag. With the Job's event, the write is seen.
 
-	// These change under the mutex of the informer, and only until the wait has ended.
-	hasEnded    bool
-	hasTimedOut bool
-	onEnd       func()
-	// ended is nil until a read waits.
-	ended chan struct{}
-}
-
-// cacheView is what an informer knows of one key.
-type cacheView struct {
-	// cached is nil if the store lacks the key.
-	cached metav1.Object
-	// reached is a version up to which the store has all changes of the key.
-	reached uint64
-	// removed is zero unless the key has recently left the store.
-	removed removal
-	// isBlocked means that the store can't be read, so cached says nothing.
-	isBlocked bool
-}
-
-// removal is the event with which an object has left a store.
-type removal struct {
-	uid     types.UID
-	version uint64
-}
-
-// mayBeSame allows for an empty UID, which a Transform or an eviction leaves.
-func mayBeSame(one, other types.UID) bool {
-	return one == "" || other == "" || one == other
-}
-
-// isShownBy says whether the informer has received the write.
-func (m *missingWrite) isShownBy(view cacheView) bool {
-	if m.isUnknown || view.isBlocked {
-		return false
+// beginWrite is for just before the request. Call endFlight after it.
+func (i *informer) beginWrite(written target) *ownWrite {
+	sent := &ownWrite{informer: i, flight: i.beginFlight(written)}
+	if written.name != "" {
+		sent.before = i.get(written.key())
 	}
-	isRemoved := m.isDeletion && mayBeSame(view.removed.uid, m.uid) &&
-		view.removed.version > m.after && view.removed.version >= m.version
-	switch cached := view.cached; {
-	case cached == nil && m.isUnseen:
-		return isRemoved
-	case cached == nil:
-		return !m.isSelected || view.reached >= m.version
-	case cmp.Or(versionOf(cached), view.reached) < m.version: // A Transform may have removed the object's version.
-		return false
-	case m.shows == nil:
-		return true
-	case cached.GetUID() == "" || m.uid == "":
-		return isRemoved || m.shows(cached)
-	case cached.GetUID() != m.uid: // This is a successor, or a predecessor of an object that is unseen.
-		return isRemoved || !m.isUnseen
-	default:
-		return m.shows(cached)
-	}
+	return sent
 }
 
-// notify returns false if the wait has already ended. Otherwise, onEnd is called once, without a lock.
-func (m *missingWrite) notify(onEnd func()) bool {
-	m.informer.mu.Lock()
-	defer m.informer.mu.Unlock()
-	if !m.hasEnded {
-		m.onEnd = onEnd
+// answer takes what the request has done, and returns a row for each write that the store lacks.
+func (sent *ownWrite) answer(writes []write) []*ownWrite {
+	i, before, inFlight := sent.informer, sent.before, sent.flight
+	sent.before, sent.flight = nil, nil
+	isShown := len(writes) == 1 && i.overlayWrite(inFlight, writes[0], before)
+	// A response without a UID is about the object that reads showed, which may be a successor of the store's.
+	aimedAt := before
+	if inFlight != nil {
+		aimedAt = inFlight.entry.resolve(before)
 	}
-	return !m.hasEnded
-}
-
-// whenEnded returns a channel that is closed once the wait has ended.
-func (m *missingWrite) whenEnded() <-chan struct{} {
-	m.informer.mu.Lock()
-	defer m.informer.mu.Unlock()
-	if m.ended == nil {
-		m.ended = make(chan struct{})
-		if m.hasEnded {
-			close(m.ended)
-		}
-	}
-	return m.ended
-}
-
-// await returns those writes of one request that the store lacks, and follows them. before is what the store had under
-// the name in the URL when the request was sent, or nil.
-func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.isDead() {
 		return nil
 	}
 	i.poller.wake()
-	var added []*missingWrite
-	for _, write := range writes {
-		view := i.view(write.key, 0)
-		i.settleOverlay(write.key, view, currentMoment())
-		missing := i.expect(write, before, view.cached)
+	var added []*ownWrite
+	for index, done := range writes {
+		row := sent
+		if index > 0 {
+			row = &ownWrite{informer: i}
+		}
+		row.write = done
+		row.lookup.readsBack = done.lacksResult && inFlight != nil
+		if row.uid == "" && aimedAt != nil {
+			row.uid = aimedAt.GetUID()
+		}
+		view := i.view(done.key, 0)
+		i.settleOverlay(done.key, view, currentMoment())
+		state := i.expect(row, before, view.cached, isShown)
 		// A write that changes nothing returns an old version, which shows no progress.
-		isProgress := write.version > i.highestWritten && missing.isSelected && missing.isCertain
-		i.highestWritten = max(i.highestWritten, write.version)
-		if len(i.missing[write.key]) > 0 || !missing.isShownBy(view) {
-			i.missing[write.key] = append(i.missing[write.key], missing)
-			if !missing.isOverlaid {
-				i.awaitedCount.Add(1)
-			}
-			added = append(added, missing)
+		isProgress := done.version > i.highestWritten && row.isSelected && row.isCertain
+		i.highestWritten = max(i.highestWritten, done.version)
+		if slices.ContainsFunc(i.writes[done.key], (*ownWrite).isExpected) || !row.isShownBy(view) {
+			i.writes[done.key] = append(i.writes[done.key], row)
+			i.change(row, func() { row.progress.Store(int32(state)) })
+			added = append(added, row)
 			continue
 		}
-		i.noteReceived(missing, view)
-		if isProgress && len(i.missing) == 0 && len(i.overdue) == 0 {
-			i.lateness.arrived(0, missing.since)
+		row.progress.Store(int32(writeSeen))
+		i.noteReceived(row, view)
+		if isProgress && len(i.writes) == 0 {
+			i.lateness.arrived(0, row.since)
 			i.readDelay.noteArrival(0)
 		}
 	}
@@ -144,106 +74,177 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 }
 
 // expect works out what the write means for this informer. The caller holds the mutex.
-func (i *informer) expect(write write, before, cached metav1.Object) *missingWrite {
-	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now()}
-	match := noMatch
-	if write.object != nil {
-		match = missing.scope.matches(write.object)
-	}
+func (i *informer) expect(row *ownWrite, before, cached metav1.Object, isShown bool) writeState {
+	row.scope, row.since = i.scope.Load(), time.Now()
+	pending, _ := i.overlay.lookUp(row.key)
+	match := i.matchOf(row, pending, isShown)
 	if before != nil {
-		missing.after = versionOf(before)
-		// By now, the store may hold a successor with the same name.
-		missing.uid = cmp.Or(write.uid, before.GetUID())
+		row.after = versionOf(before)
 	}
-	earlier := i.missing[write.key]
-	for _, each := range earlier {
-		missing.after = max(missing.after, each.version)
+	followsOther := false
+	for _, earlier := range i.writes[row.key] {
+		if earlier.isExpected() {
+			row.after, followsOther = max(row.after, earlier.version), true
+		}
 	}
-	isTarget := func(object metav1.Object) bool { return object != nil && mayBeSame(object.GetUID(), missing.uid) }
-	if write.version == 0 && write.shows != nil && len(earlier) == 0 && !isTarget(before) && !isTarget(cached) {
+	isTarget := func(object metav1.Object) bool { return object != nil && mayBeSame(object.GetUID(), row.uid) }
+	if row.version == 0 && row.shows != nil && !followsOther && !isTarget(before) && !isTarget(cached) {
 		// If selectors can explain the absence of a deleted object, they are far more likely than a late event.
-		missing.isUnseen = !write.isDeletion || missing.scope.alwaysHolds(write.key)
+		row.isUnseen = !row.isDeletion || row.scope.alwaysHolds(row.key)
 	}
-	missing.isSelected = match != noMatch
-	isInDoubt := write.isUnknown || write.mayNotShow || missing.isUnseen || (cached == nil && match == possibleMatch)
-	missing.isCertain = !isInDoubt
+	row.isSelected = match != noMatch
+	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen && (cached != nil || match != possibleMatch)
 	// Only waiting reads need the objects, and a stalled cache can be missing minutes' worth of writes.
-	missing.body = nil
-	if write.isOverlaid || i.readDelay.isLate() || !i.cluster.delaysReads {
-		missing.object = nil
-		return missing
+	if !isShown && i.cluster.delaysReads && (row.lookup.readsBack || !i.readDelay.isLate()) {
+		i.keepCandidates(row, pending.resolve(cached))
+	} else {
+		row.object = nil
 	}
-	pending, _ := i.overlay.lookUp(write.key)
-	switch shown := pending.resolve(cached).(type) {
-	case *candidate:
-		missing.previous = shown
-	case client.Object:
-		missing.previous = &candidate{Object: shown}
+	row.body = nil
+	switch {
+	case isShown:
+		return writeShown
+	case row.isCertain:
+		return writeAnswered
+	default:
+		return writeUnknown
 	}
-	if result := i.decodeResponse(write); result != nil {
-		missing.result = &candidate{Object: result}
-	}
-	return missing
 }
 
-// check ends the waits for the writes of a key that have arrived, cannot come, or have reached their limit. seen is
-// the version of an event for that key, or 0.
+// matchOf says whether the informer's selectors let the result of the write in.
+func (i *informer) matchOf(row *ownWrite, pending entry, isShown bool) match {
+	if row.object == nil {
+		// A Scale has no labels.
+		if row.version > 0 && row.scope.alwaysHolds(row.key) {
+			return certainMatch
+		}
+		return noMatch
+	}
+	// The overlay has seen more than the metadata.
+	switch found := row.scope.matches(row.object); {
+	case found != possibleMatch || !isShown:
+		return found
+	case pending.object != nil:
+		return certainMatch
+	default:
+		return noMatch
+	}
+}
+
+func (i *informer) keepCandidates(row *ownWrite, shown metav1.Object) {
+	switch previous := shown.(type) {
+	case *candidate:
+		row.previous = previous
+	case client.Object:
+		row.previous = &candidate{Object: previous}
+	}
+	// A read-back replaces a response that isn't the result.
+	if result := i.decodeResponse(row.write); result != nil && !row.lacksResult {
+		row.result = &candidate{Object: result}
+	}
+}
+
+// change applies a change to a row of the table, and wakes the reads that wait for it. The caller holds the mutex, and
+// calls the result without it, unless that is nil.
+func (i *informer) change(row *ownWrite, apply func()) (onChange func()) {
+	wasAwaited := row.isAwaited()
+	apply()
+	if isAwaited := row.isAwaited(); isAwaited && !wasAwaited {
+		i.awaitedCount.Add(1)
+	} else if wasAwaited && !isAwaited {
+		i.awaitedCount.Add(-1)
+	}
+	if row.changed != nil {
+		close(row.changed)
+		row.changed = nil
+	}
+	onChange = row.onChange
+	if row.state() >= writeOverdue {
+		row.onChange = nil
+	}
+	return onChange
+}
+
+// check ends the writes of a key that have arrived, cannot come, or have reached their limit. seen is the version of
+// an event for that key, or 0.
 func (i *informer) check(key string, seen uint64) {
-	for _, onEnd := range i.endWaits(key, seen, time.Now()) {
-		if onEnd != nil {
-			onEnd()
+	callAll(i.endWaits(key, seen, time.Now()))
+}
+
+func callAll(callbacks []func()) {
+	for _, each := range callbacks {
+		if each != nil {
+			each()
 		}
 	}
 }
 
-// endWaits returns the callbacks of the waits that it has ended.
-func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
+// endWaits returns the callbacks of the writes that it has changed.
+func (i *informer) endWaits(key string, seen uint64, now time.Time) (callbacks []func()) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if _, isOverlaid := i.overlay.lookUp(key); !isOverlaid && len(i.missing[key]) == 0 && i.overdue[key] == nil {
+	rows := i.writes[key]
+	if _, isOverlaid := i.overlay.lookUp(key); !isOverlaid && len(rows) == 0 {
 		return nil
 	}
 	view := i.view(key, seen)
 	i.settleOverlay(key, view, now.Sub(processStart))
-	i.checkOverdue(key, view, now)
-	var callbacks []func()
-	var remaining []*missingWrite
-	for _, missing := range i.missing[key] {
-		age := now.Sub(missing.since)
-		switch {
-		case len(remaining) == 0 && missing.isShownBy(view):
-			i.noteReceived(missing, view)
-			if missing.isCertain {
-				i.lateness.arrived(age, now)
-				i.readDelay.noteArrival(age)
-			}
-		case i.isDead(), missing.since.Before(i.listedUntil):
-		case age < i.cluster.limits.of(missing):
-			remaining = append(remaining, missing)
-			if missing.isCertain {
-				i.readDelay.noteMissing(age)
-			}
-			continue
-		default:
-			missing.hasTimedOut = true
-			i.noteOverdue(missing)
+	followsOther, hasOverdue := false, false
+	remaining := rows[:0]
+	for _, row := range rows {
+		next := i.nextState(row, view, followsOther, now)
+		// The oldest overdue write of a key says all about the lag.
+		if next == writeOverdue && (hasOverdue || !row.isCertain) {
+			next = writeSeen
 		}
-		callbacks = append(callbacks, missing.onEnd)
-		missing.onEnd = nil
-		missing.hasEnded = true
-		if !missing.isOverlaid {
-			i.awaitedCount.Add(-1)
+		if next != row.state() {
+			callbacks = append(callbacks, i.change(row, func() { row.progress.Store(int32(next)) }))
 		}
-		if missing.ended != nil {
-			close(missing.ended)
+		if next != writeSeen {
+			remaining = append(remaining, row)
 		}
+		followsOther, hasOverdue = followsOther || row.isExpected(), hasOverdue || next == writeOverdue
 	}
-	i.missing[key] = remaining
-	if len(remaining) == 0 {
-		delete(i.missing, key)
+	clear(rows[len(remaining):])
+	if len(remaining) > 0 {
+		i.writes[key] = remaining
+	} else {
+		delete(i.writes, key)
 	}
-	if len(i.missing) == 0 && len(i.overdue) == 0 {
+	if len(i.writes) == 0 {
 		i.lateness.caughtUp()
 	}
 	return callbacks
+}
+
+// nextState also notes how late the write is. If it follows another one that's still missing, such as a create, the
+// absence of the object says nothing about it. The caller holds the mutex.
+func (i *informer) nextState(row *ownWrite, view cacheView, followsOther bool, now time.Time) writeState {
+	state, age := row.state(), now.Sub(row.since)
+	switch {
+	case !followsOther && row.isShownBy(view), i.hasWhatWasListed(&row.lookup, view):
+		if state != writeOverdue {
+			i.noteReceived(row, view)
+		}
+		if row.isCertain {
+			i.lateness.arrived(age, now)
+			i.readDelay.noteArrival(age)
+		}
+		return writeSeen
+	case i.isDead(), row.since.Before(i.listedUntil):
+		return writeSeen
+	case state == writeOverdue && row.since.Before(i.receivedUntil):
+		// Events are in order, so a write that a later one has overtaken went elsewhere, or has left no trace.
+		return writeSeen
+	case state == writeOverdue:
+		return state
+	case age >= i.cluster.limits.of(row):
+		row.hasTimedOut = row.holdsFor(now) == untilItChanges
+		return writeOverdue
+	default:
+		if row.isCertain {
+			i.readDelay.noteMissing(age)
+		}
+		return state
+	}
 }

@@ -124,5 +124,5 @@ func (i *informer) isAtRest() bool {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	return len(i.missing)+len(i.overdue)+len(i.olderRemovals)+len(i.backlog.marks) == 0 && i.pressure.age() == 0
+	return len(i.writes)+len(i.olderRemovals)+len(i.backlog.marks) == 0 && i.pressure.age() == 0
 }

@@ -3,6 +3,7 @@
 package stalewatch
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -30,6 +31,8 @@ func (g *Gate[request]) Options(
 	if len(own) > 0 {
 		options = own[len(own)-1]
 	}
+	yes := true
+	g.needsElection.Store(*cmp.Or(options.NeedLeaderElection, mgr.GetControllerOptions().NeedLeaderElection, &yes))
 	newQueue := options.NewQueue
 	if newQueue == nil {
 		newQueue = defaultQueue(mgr, options)
@@ -105,6 +108,7 @@ func (q *gatedQueue[request]) Get() (request, bool) {
 // next calls get until a request may run. For the others it calls Done, but not Forget, so their backoff stays.
 func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, int, bool) {
 	q.endFirstList()
+	q.gate.awaitEarlierLeaders()
 	for {
 		req, priority, isShutDown := get()
 		if isShutDown {

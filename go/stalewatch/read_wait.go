@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"context"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -14,9 +15,8 @@ import (
 
 // This file makes a cached read wait for a write that the overlay can't show.
 //
-// Suppose that a reconcile evicts a Pod and then lists the Pods. The response to an eviction doesn't contain the Pod,
-// so only the watch can tell what has become of it. Each Get and List therefore first looks among such writes for those
-// that could change its result.
+// Suppose that a reconcile updates a Widget in v2, and then lists the Widgets in v1. Only the watch can tell what that
+// version looks like. Each Get and List therefore first looks among such writes for those that could change its result.
 
 // readWaitLimit bounds the waits of one reconcile, or of one read outside a reconcile. A healthy watch takes
 // milliseconds, so a write that is missing for longer also marks its cache as late.
@@ -64,6 +64,11 @@ func (i *informer) awaitWrites(ctx context.Context, read cachedRead, readBegan t
 	if len(writes) == 0 || (current == nil && isInEventHandler()) {
 		return
 	}
+	i.awaitReadBack(ctx, writes)
+	writes = slices.DeleteFunc(writes, func(row *ownWrite) bool { return row.state() != writeAnswered })
+	if len(writes) == 0 {
+		return
+	}
 	if i.readDelay.isLate() || i.health.lastReason() != "" {
 		i.countRead(current, readCacheLate)
 		return
@@ -85,24 +90,32 @@ func (i *informer) awaitWrites(ctx context.Context, read cachedRead, readBegan t
 	i.countRead(current, result)
 }
 
-func (i *informer) awaitAll(ctx context.Context, writes []*missingWrite, deadline time.Time) string {
+func (i *informer) awaitAll(ctx context.Context, writes []*ownWrite, deadline time.Time) string {
 	for _, missing := range writes {
-		arrival := missing.whenEnded()
-		timer := time.NewTimer(min(time.Until(deadline), readWaitLimit-time.Since(missing.since)))
-		select {
-		case <-arrival:
-		case <-timer.C:
-		case <-ctx.Done():
+		limit := missing.since.Add(readWaitLimit)
+		if deadline.Before(limit) {
+			limit = deadline
 		}
-		timer.Stop()
-		select {
-		case <-arrival:
-		default:
+		if awaitChange(ctx, missing.nextChange((*ownWrite).isAwaited), limit); missing.state() == writeAnswered {
 			i.readDelay.noteMissing(time.Since(missing.since))
 			return readGaveUp
 		}
 	}
 	return readCaughtUp
+}
+
+// awaitChange returns at once for nil.
+func awaitChange(ctx context.Context, changed <-chan struct{}, deadline time.Time) {
+	if changed == nil {
+		return
+	}
+	timer := time.NewTimer(time.Until(deadline))
+	defer timer.Stop()
+	select {
+	case <-changed:
+	case <-timer.C:
+	case <-ctx.Done():
+	}
 }
 
 func (i *informer) countRead(current *run, result string) {

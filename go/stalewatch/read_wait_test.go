@@ -2,14 +2,12 @@ package stalewatch
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"testing"
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
-	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -29,7 +27,7 @@ func (o *operator) keepFresh() {
 	for _, each := range allInformers.list() {
 		if each.cluster.ofManager() == clusterOf(o.manager) {
 			each.mu.Lock()
-			for _, writes := range each.missing {
+			for _, writes := range each.writes {
 				for _, missing := range writes {
 					missing.since = time.Now().Add(time.Hour)
 				}
@@ -71,21 +69,12 @@ func withOwnInformers(options *manager.Options) {
 }
 
 func TestAReadWaitsIfTheResponseDoesNotTellTheResult(t *testing.T) {
-	scale := func(ctx context.Context, o *operator) error {
-		return o.SubResource("scale").Update(ctx, replicaSet(), client.WithSubResourceBody(&autoscalingv1.Scale{}))
-	}
-	unseen := func(ctx context.Context, o *operator) error {
-		return errors.Join(o.direct().Update(ctx, configMap("a", "changed")), o.DeleteAllOf(ctx, &corev1.ConfigMap{}))
-	}
 	asMetadata := func(ctx context.Context, o *operator) error {
 		object := onlyMetadata()
 		object.Name = "a"
 		return o.Patch(ctx, object, merge(`{"metadata":{"labels":{"a":"b"}}}`))
 	}
 	for name, each := range map[string]writeCase{
-		"a scale":                            {existing(replicaSet()), scale},
-		"an eviction":                        {existing(pod()), evict(nil)},
-		"a delete of a collection":           {existing(configMap("a")), unseen},
 		"only metadata":                      {existing(configMap("a")), asMetadata},
 		"protobuf for an unstructured cache": {setup{cached: []client.Object{unstructuredMap("")}}, create(configMap("a"))},
 		"a transform that drops the UID":     {slimmed(existing(configMap("a"))), remove(configMap("a"))},
@@ -192,7 +181,7 @@ func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 		o.eventually("the read waits", func() bool {
 			followed.mu.Lock()
 			defer followed.mu.Unlock()
-			return followed.missing[o.request("a").String()][0].ended != nil
+			return followed.writes[o.request("a").String()][0].changed != nil
 		})
 		o.release()
 	}()
@@ -271,7 +260,7 @@ func TestAMappingFunctionDoesNotWait(t *testing.T) {
 	followed := o.informer()
 	followed.mu.Lock()
 	defer followed.mu.Unlock()
-	if followed.missing[o.request("a").String()][0].ended != nil {
+	if followed.writes[o.request("a").String()][0].changed != nil {
 		t.Error("the mapping function has waited")
 	}
 }
@@ -286,7 +275,7 @@ func TestAListWaitsForAWriteToAnObjectThatOnlyTheOverlayLetsMatch(t *testing.T) 
 	if !idle.send(http.MethodPut, "a")(relabeled) {
 		t.Fatal("reads don't show the new label")
 	}
-	idle.await(parseWrites(http.MethodPost, target{name: "a", subresource: "eviction"}, nil, nil), idle.get("a"))
+	idle.beginWrite(target{name: "a"}).answer(parseWrites(http.MethodPost, target{name: "a", subresource: "eviction"}, nil, nil))
 	for label, expected := range map[string]int{"draining": 1, "other": 0} {
 		read := cachedRead{options: (&client.ListOptions{}).ApplyOptions([]client.ListOption{client.HasLabels{label}})}
 		if actual := len(read.affectingWrites(idle)); actual != expected {

@@ -15,7 +15,7 @@ import (
 type run struct {
 	context.Context
 	controller string
-	follow     func(schema.GroupResource, []*missingWrite)
+	follow     func(schema.GroupResource, []*ownWrite)
 	origins    *origins
 	// request is nil unless the reconcile is traced.
 	request       any
@@ -63,7 +63,7 @@ func (r *run) controllerName() string {
 
 // adopt makes the next reconcile wait for the writes. After the end of this reconcile it refuses, and returns false: a
 // goroutine that keeps writing could otherwise block the object for good.
-func (r *run) adopt(resource schema.GroupResource, writes []*missingWrite) bool {
+func (r *run) adopt(resource schema.GroupResource, writes []*ownWrite) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.hasEnded {

@@ -6,9 +6,6 @@ import "time"
 
 // staleness is what the program's own writes show about how far an informer is behind. The informer's mutex guards it.
 type staleness struct {
-	// overdue has the oldest write of each key that the store must receive, and for which no reconcile waits any more.
-	// Giving up does not make the cache any fresher.
-	overdue map[string]*missingWrite
 	// receivedUntil is the time of the newest write whose event has arrived.
 	receivedUntil time.Time
 	// listedUntil is a time before the last consistent list that the package has asked for.
@@ -29,29 +26,10 @@ func (s *staleness) noteVersion(version uint64, now time.Time) {
 }
 
 // noteReceived counts only a write that has changed its object, and whose very result is in the store.
-func (s *staleness) noteReceived(received *missingWrite, view cacheView) {
+func (s *staleness) noteReceived(received *ownWrite, view cacheView) {
 	isResult := view.cached != nil && versionOf(view.cached) == received.version && received.version > received.after
 	if isResult && received.since.After(s.receivedUntil) {
 		s.receivedUntil = received.since
-	}
-}
-
-func (s *staleness) noteOverdue(missing *missingWrite) {
-	if missing.isCertain && s.overdue[missing.key] == nil {
-		s.overdue[missing.key] = missing
-	}
-}
-
-// checkOverdue forgets an overdue write that has arrived, or cannot come. Events are in order, so a write that a later
-// one has overtaken went elsewhere, or has left no trace in the store. The caller holds the mutex.
-func (i *informer) checkOverdue(key string, view cacheView, now time.Time) {
-	switch overdue := i.overdue[key]; {
-	case overdue == nil:
-	case overdue.isShownBy(view):
-		i.lateness.arrived(now.Sub(overdue.since), now)
-		delete(i.overdue, key)
-	case i.isDead() || overdue.since.Before(i.receivedUntil) || overdue.since.Before(i.listedUntil):
-		delete(i.overdue, key)
 	}
 }
 
@@ -75,15 +53,12 @@ func (i *informer) lag(now time.Time) cacheLag {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	var lag cacheLag
-	for _, writes := range i.missing {
+	for _, writes := range i.writes {
 		for _, write := range writes {
 			if write.isCertain {
 				lag.missing = max(lag.missing, now.Sub(write.since))
 			}
 		}
-	}
-	for _, write := range i.overdue {
-		lag.missing = max(lag.missing, now.Sub(write.since))
 	}
 	i.lateness.lagged(lag.missing, now)
 	lag.late = i.lateness.held(now)

@@ -105,10 +105,12 @@ func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
 	o.eventually("the write is overdue", func() bool {
 		followed.mu.Lock()
 		defer followed.mu.Unlock()
-		for _, overdue := range followed.overdue {
-			overdue.since = overdue.since.Add(-time.Hour)
+		row := followed.writes[o.request("child").String()][0]
+		if row.state() != writeOverdue {
+			return false
 		}
-		return len(followed.overdue) > 0
+		row.since = row.since.Add(-time.Hour)
+		return true
 	})
 	o.expectMetric(0, "stalewatch_own_cache_state", stateOK)
 	o.expectMetric(1, "stalewatch_own_cache_state")
@@ -132,8 +134,8 @@ func TestSettings(t *testing.T) {
 	options := manager.Options{}
 	options.Metrics.BindAddress = "0"
 	for maxWait, expected := range map[time.Duration]limits{
-		0:           {wait: 5 * time.Minute, doubt: 5 * time.Second, deletion: 5 * time.Second, check: time.Second},
-		time.Second: {wait: time.Second, doubt: time.Second, deletion: 5 * time.Second, check: time.Second},
+		0:           {wait: 5 * time.Minute, doubt: 5 * time.Second, hold: shortHold, event: eventWait, check: time.Second},
+		time.Second: {wait: time.Second, doubt: time.Second, hold: shortHold, event: eventWait, check: time.Second},
 	} {
 		created, err := Settings{MaxWait: maxWait}.NewManager("settings", serverConfig, options)
 		if err != nil || clusterOf(created).limits != expected {

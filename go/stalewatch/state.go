@@ -81,7 +81,7 @@ func (e evidence) decide() (state, reason string) {
 	case min(e.missing, e.unchanged) >= stalledAfter:
 		return stateStalled, cmp.Or(e.failure, reasonSilent)
 	case max(e.missing, e.late) > lagBudget:
-		return stateLagging, reasonLate
+		return stateLagging, cmp.Or(e.failure, reasonLate)
 	case e.handling > lagBudget:
 		return stateLagging, reasonBlockedHandler
 	default:

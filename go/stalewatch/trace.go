@@ -144,7 +144,7 @@ func setStale(ctx context.Context, scopes []*scope) {
 }
 
 // startWaitSpan starts a child that ends after the skipped reconcile.
-func startWaitSpan(ctx context.Context, scope *scope, missing *missingWrite, identity []attribute.KeyValue) trace.Span {
+func startWaitSpan(ctx context.Context, scope *scope, missing *ownWrite, identity []attribute.KeyValue) trace.Span {
 	_, span := tracer.Start(ctx, "wait for "+scope.Resource)
 	span.SetAttributes(identity...)
 	span.SetAttributes(waitReason.String("stale_cache"))

@@ -88,15 +88,6 @@ func (t *transport) sendForInformer(request *http.Request, sent *call) (*http.Re
 	return response, err
 }
 
-// recipient is an informer that may receive a write.
-type recipient struct {
-	*informer
-	// before is what its store had under the name in the URL when the request was sent, or nil.
-	before metav1.Object
-	// flight is nil unless the write can enter its overlay.
-	flight *flight
-}
-
 func (t *transport) send(request *http.Request, written target) (*http.Response, error) {
 	if request.Method == http.MethodGet {
 		return t.next.RoundTrip(request)
@@ -105,11 +96,11 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 	if storesNothing(request, written, options) {
 		return t.next.RoundTrip(request)
 	}
-	var recipients []recipient
+	var recipients []*ownWrite
 	for _, informer := range t.cluster.informersFor(written) {
-		sent := informer.beginFlight(written)
-		defer informer.overlay.endFlight(sent)
-		recipients = append(recipients, recipient{informer: informer, before: informer.get(written.key()), flight: sent})
+		sent := informer.beginWrite(written)
+		defer informer.overlay.endFlight(sent.flight)
+		recipients = append(recipients, sent)
 	}
 
 	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
@@ -120,7 +111,7 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 	}
 	// A wrapper in the rest.Config may have sent the write elsewhere. It may do the same with the informers' requests.
 	if server := serverOf(answeredURL(request, response), apiPath); server != addressed {
-		recipients = slices.DeleteFunc(recipients, func(each recipient) bool { return each.server.Load() != server })
+		recipients = slices.DeleteFunc(recipients, func(each *ownWrite) bool { return each.informer.server.Load() != server })
 	}
 
 	isSuccess := err == nil && response.StatusCode < http.StatusMultipleChoices
@@ -145,20 +136,16 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 }
 
 // announce tells the informers to expect the writes, and the reconcile to wait for them. run may be nil.
-func announce(run *run, written target, writes []write, recipients []recipient, isSuccess bool) {
-	var missing []*missingWrite
-	for _, each := range recipients {
+func announce(run *run, written target, writes []write, recipients []*ownWrite, isSuccess bool) {
+	var missing []*ownWrite
+	for _, sent := range recipients {
+		each := sent.informer
 		// The version is served again, as after a new installation of its CRD. The informer's next retry will succeed.
 		if isSuccess && each.scope.Load().Version == written.Version {
 			each.isUnserved.Store(false)
 		}
-		own := writes
-		if len(writes) == 1 && each.overlayWrite(each.flight, writes[0], each.before) {
-			own = slices.Clone(writes)
-			own[0].isOverlaid = true
-		}
 		// The write is still evidence about the watch, even if no reconcile could read its result from this informer.
-		if awaited := each.await(own, each.before); each.isReadLive == nil || !each.isReadLive.Load() {
+		if awaited := sent.answer(writes); each.isReadLive == nil || !each.isReadLive.Load() {
 			missing = append(missing, awaited...)
 		}
 	}
@@ -188,12 +175,12 @@ func isRefusal(request *http.Request, written target, status int) bool {
 }
 
 // changesNothing is true if no object was written, or if the response has a version that was cached beforehand.
-func changesNothing(writes []write, recipients []recipient) bool {
+func changesNothing(writes []write, recipients []*ownWrite) bool {
 	if len(writes) != 1 {
 		return len(writes) == 0
 	}
 	only := writes[0]
-	return only.shows == nil && only.version > 0 && slices.ContainsFunc(recipients, func(each recipient) bool {
+	return only.shows == nil && only.version > 0 && slices.ContainsFunc(recipients, func(each *ownWrite) bool {
 		return each.before != nil && versionOf(each.before) == only.version
 	})
 }

@@ -28,11 +28,22 @@ type versionList struct {
 	objects map[string]uint64
 }
 
-// versionLister sends the package's own lists. It takes the selectors from the scope, and never retries.
-type versionLister func(context.Context, *scope, metav1.ListOptions) (versionList, error)
+// objectList is one page of a list, with the members of each object.
+type objectList struct {
+	Metadata metav1.ListMeta
+	Items    []map[string]json.RawMessage
+}
 
-// newVersionLister doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
-func newVersionLister(config *rest.Config, client *http.Client) (versionLister, error) {
+type (
+	versionLister func(context.Context, *scope, metav1.ListOptions) (versionList, error)
+	objectLister  func(_ context.Context, _ *scope, _ metav1.ListOptions, onlyMetadata bool) (objectList, error)
+)
+
+// listClient sends the package's own lists. It takes the selectors from the scope, and never retries.
+type listClient struct{ api *rest.RESTClient }
+
+// newListClient doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
+func newListClient(config *rest.Config, client *http.Client) (listClient, error) {
 	config = rest.CopyConfig(config)
 	config.RateLimiter = nil
 	config.QPS = -1
@@ -40,25 +51,44 @@ func newVersionLister(config *rest.Config, client *http.Client) (versionLister, 
 	// The informer has already logged that its API version is deprecated.
 	config.WarningHandler = rest.NoWarnings{}
 	api, err := rest.UnversionedRESTClientForConfigAndClient(config, client)
-	if err != nil {
-		return nil, err
+	return listClient{api}, err
+}
+
+func (c listClient) versions(ctx context.Context, of *scope, options metav1.ListOptions) (list versionList, err error) {
+	err = c.list(ctx, of, options, true, func(body io.Reader) error {
+		list, err = decodeVersionList(body)
+		return err
+	})
+	return list, err
+}
+
+func (c listClient) objects(
+	ctx context.Context, of *scope, options metav1.ListOptions, onlyMetadata bool,
+) (list objectList, err error) {
+	err = c.list(ctx, of, options, onlyMetadata, func(body io.Reader) error { return json.NewDecoder(body).Decode(&list) })
+	return list, err
+}
+
+func (c listClient) list(
+	ctx context.Context, of *scope, options metav1.ListOptions, onlyMetadata bool, read func(io.Reader) error,
+) error {
+	// The transport must not mistake this request for the informer's list, which may be waiting for it.
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, nil), listTimeout)
+	defer cancel()
+	options.LabelSelector = of.labels.String()
+	options.FieldSelector = of.fields.String()
+	accepted := "application/json"
+	if onlyMetadata {
+		accepted = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + accepted
 	}
-	return func(ctx context.Context, listed *scope, options metav1.ListOptions) (versionList, error) {
-		// The transport must not mistake this request for the informer's list, which may be waiting for it.
-		ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, nil), listTimeout)
-		defer cancel()
-		options.LabelSelector = listed.labels.String()
-		options.FieldSelector = listed.fields.String()
-		body, err := api.Get().AbsPath(listed.collectionPath()).MaxRetries(0).
-			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").
-			SpecificallyVersionedParams(&options, metav1.ParameterCodec, metav1.SchemeGroupVersion).
-			Stream(ctx)
-		if err != nil {
-			return versionList{}, err
-		}
-		defer func() { _ = body.Close() }()
-		return decodeVersionList(body)
-	}, nil
+	body, err := c.api.Get().AbsPath(of.collectionPath()).MaxRetries(0).SetHeader("Accept", accepted).
+		SpecificallyVersionedParams(&options, metav1.ParameterCodec, metav1.SchemeGroupVersion).
+		Stream(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = body.Close() }()
+	return read(body)
 }
 
 func (s *scope) collectionPath() string {

@@ -36,8 +36,10 @@ type write struct {
 	isGone bool
 	// isProvisional means that object may not be the result, because the write may have removed it.
 	isProvisional bool
-	// isOverlaid means that reads from one informer already show the write.
-	isOverlaid bool
+	// lacksResult means that only the watch or a list can tell what has become of the object.
+	lacksResult bool
+	// isListed means that it comes from such a list, so the API server has applied the informer's selectors.
+	isListed bool
 }
 
 func unknownWrite(written target) []write {
@@ -51,9 +53,9 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 	case isDelete && written.name == "":
 		return parseDeletedList(written, options, body)
 	case written.subresource == "eviction":
-		return []write{{key: written.key(), shows: isTerminating, isDeletion: true}}
+		return []write{{key: written.key(), shows: isTerminating, isDeletion: true, lacksResult: true}}
 	case written.subresource == "binding":
-		return []write{{key: written.key(), shows: isBound, mayNotShow: true}}
+		return []write{{key: written.key(), shows: isBound, mayNotShow: true, lacksResult: true}}
 	}
 	object := &metav1.PartialObjectMetadata{}
 	if decode(body, object) != nil {
@@ -76,7 +78,7 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 	result.isProvisional = result.shows != nil && (!isDelete || !isTerminating(object))
 	// A Scale has the version of its object, but not its labels.
 	if written.subresource == "scale" {
-		result.object = nil
+		result.object, result.lacksResult = nil, true
 	}
 	return []write{result}
 }
@@ -91,6 +93,7 @@ func parseDeletedList(written target, options *metav1.DeleteOptions, body []byte
 	for index := range list.Items {
 		item := &list.Items[index]
 		writes[index] = writeOf(item, true)
+		writes[index].lacksResult = true
 		// For an object that was already terminating, a delete can only shorten the grace period.
 		if grace := options.GracePeriodSeconds; grace != nil && *grace >= 0 && graceOf(item) > *grace {
 			writes[index].shows = func(cached metav1.Object) bool { return graceOf(cached) <= *grace }

@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/iotest"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -358,48 +357,6 @@ func TestASubresourceThatAnswersWithAnotherObjectIsInDoubt(t *testing.T) {
 		if read := parseWrites(http.MethodPost, written, &metav1.DeleteOptions{}, body)[0]; read.isUnknown != isUnknown {
 			t.Errorf("for %s: %+v", name, read)
 		}
-	}
-}
-
-func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
-	lost := errors.New("connection lost")
-	for name, each := range map[string]writeCase{
-		"no response": {setup{answer: func(*http.Response) (*http.Response, error) { return nil, lost }}, create(configMap("a"))},
-		"a timeout of the server": {setup{answer: func(response *http.Response) (*http.Response, error) {
-			response.StatusCode = http.StatusGatewayTimeout
-			return response, nil
-		}}, create(configMap("a"))},
-		"a broken body": {setup{answer: func(response *http.Response) (*http.Response, error) {
-			response.Body = io.NopCloser(iotest.ErrReader(lost))
-			return response, nil
-		}}, create(configMap("a"))},
-		"a collection that is refused halfway": {setup{answer: func(response *http.Response) (*http.Response, error) {
-			response.StatusCode = http.StatusForbidden
-			return response, nil
-		}}, func(ctx context.Context, o *operator) error { return o.DeleteAllOf(ctx, &corev1.ConfigMap{}) }},
-		"a field selector": {setup{cached: []client.Object{&corev1.Pod{}}, cache: selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", "a")}).cache}, create(pod())},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			each.limits = limits{wait: time.Hour, doubt: 0, check: time.Hour}
-			impatient := start(t, each.setup)
-			each.limits = never
-			patient := start(t, each.setup)
-			for _, o := range []*operator{impatient, patient} {
-				o.hold()
-				o.write(func(ctx context.Context) error {
-					if err := each.send(ctx, o); (err == nil) != (o.answer == nil) {
-						return errors.Join(errors.New("the client must get the error of the network, and no other"), err)
-					}
-					return nil
-				})
-				o.expectSkip(o == patient)
-			}
-			impatient.expectMetric(0, "stalewatch_stale_sync_timeouts_total", "missing")
-			impatient.expectMetric(1, "stalewatch_stale_sync_timeouts_total", "in_doubt")
-			impatient.expectLog("may never receive")
-			patient.expectMetric(-1, "stalewatch_cache_late_write_seconds", "configmaps")
-		})
 	}
 }
 

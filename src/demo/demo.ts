@@ -87,6 +87,7 @@ class Demo {
     createTerraformRuns(cluster, RUNS);
     await this.#narrator.until("the Jobs", () => jobsOfRuns(cluster).length >= RUNS.length);
     await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips >= RUNS.length);
+    await this.#narrator.until("corrected reads", async () => (await scrape()).corrected >= RUNS.length);
     const created = jobsOfRuns(cluster).length;
     const cached = (await this.#runnerJobs())?.objects;
     this.#narrator.say(
@@ -94,11 +95,11 @@ class Demo {
     );
     runnerEvents.resume();
     await this.#narrator.until("the cache", async () => (await this.#runnerJobs())?.objects === created);
-    const { skips, lines } = await scrape();
+    const { skips, corrected, lines } = await scrape();
     this.#narrator.say(
-      `This one skips ${skips} reconciles until its cache catches up. There are still ${jobsOfRuns(cluster).length} Jobs.`,
+      `This one skips ${skips} reconciles for a moment, and then corrects ${corrected} reads. There are still ${jobsOfRuns(cluster).length} Jobs.`,
     );
-    this.#narrator.say(`\nThree metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
+    this.#narrator.say(`\nFour metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
     for (const line of lines) this.#narrator.say(`  ${line}`);
     const key = `${NAMESPACE}/${RUNS[0]}`;
     const traces = await this.#narrator.until("the traces", () => runnerTraces.draw(key));

@@ -2,11 +2,13 @@ import type { Narrator } from "./narrator.ts";
 import type { Stage } from "./stage.ts";
 
 const SKIPS = /^stale_sync_skips_total\{.*resource="jobs".*\} (\d+)$/m;
+const CORRECTED = /^stalewatch_corrected_reads_total\{.*resource="jobs".*\} (\d+)$/m;
 const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/m;
 const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/m;
 
 const MEANINGS: readonly (readonly [series: RegExp, meaning: string])[] = [
   [SKIPS, "Reconciles skipped because the Job cache was stale"],
+  [CORRECTED, "Reads of that cache that were corrected with the controller's own writes"],
   [STORE_VERSION, "The resourceVersion that this cache has reached"],
   [REQUEUES, "JobRunning requeues that an earlier event made unnecessary"],
 ];
@@ -15,6 +17,8 @@ const MEANINGS: readonly (readonly [series: RegExp, meaning: string])[] = [
 export interface RunnerMetrics {
   /** How many reconciles it has skipped because of its cache of Jobs. */
   readonly skips: number;
+  /** How many reads of that cache it has corrected. */
+  readonly corrected: number;
   /** The lines about its Jobs as it exports them, each after a comment with its meaning. */
   readonly lines: readonly string[];
 }
@@ -23,6 +27,7 @@ export async function readRunnerMetrics({ urls }: Stage, narrator: Narrator): Pr
   const text = await narrator.read(`${urls.runnerMetrics}/metrics`);
   return {
     skips: Number(SKIPS.exec(text)?.[1] ?? 0),
+    corrected: Number(CORRECTED.exec(text)?.[1] ?? 0),
     lines: MEANINGS.flatMap(([series, meaning]) => {
       const line = series.exec(text)?.[0];
       return line === undefined ? [] : [`# ${meaning}`, line];

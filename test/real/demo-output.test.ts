@@ -22,7 +22,9 @@ it("the demo shows the metrics, a trace, an alert and the sync period in its fir
   });
   await closed;
   const start = output.split("\n").slice(0, 60).join("\n");
-  expect(start).toMatch(/stale_sync_skips_total\{[^]*store_resource_version\{[^]*requeues_total\{/);
+  expect(start).toMatch(
+    /stale_sync_skips_total\{[^]*stalewatch_corrected_reads_total\{[^]*store_resource_version\{[^]*requeues_total\{/,
+  );
   expect(start).toMatch(/─ create jobs .* 201$[^]* skipped$[^]*└─ wait for jobs /m);
   expect(start).toMatch(/^ {2}StalewatchJobStuck: Job shop\/nightly-export is stuck: Image /m);
   expect(start).toMatch(/^orders has too much work\.[^]*^resyncs +\d+%/m);

@@ -30,6 +30,8 @@ export class DelayingProxy implements AsyncDisposable {
   delayMs: number;
   /** Delay of the responses to all requests except watches. */
   responseDelayMs = 0;
+  /** Answers new watches of these resource types with 403, as if a role lacked that verb. */
+  forbidsWatches = false;
   readonly #held: readonly string[];
   readonly #upstream: URL;
   readonly #agent: Agent;
@@ -93,6 +95,8 @@ export class DelayingProxy implements AsyncDisposable {
   async #exchange({ method, path, headers, body = "", signal: gone }: ExchangeRequest): Promise<ExchangeResponse> {
     if (this.#refusal) return { ...this.#refusal, body: bodyOf(Buffer.alloc(0)) };
     const url = new URL(path, this.#upstream);
+    const isHeld = isWatch(url) && url.pathname.split("/").some((part) => this.#held.includes(part));
+    if (isHeld && this.forbidsWatches) return { status: 403, headers: {}, body: bodyOf(Buffer.alloc(0)) };
     const broken = new AbortController();
     const signal = gone ? AbortSignal.any([gone, broken.signal]) : broken.signal;
     // Otherwise Node does not send the body of a DELETE.
@@ -103,7 +107,6 @@ export class DelayingProxy implements AsyncDisposable {
     response.on("error", () => broken.abort());
     const head = { status: response.statusCode ?? 502, headers: response.headers as ExchangeResponse["headers"] };
     if (!isWatch(url) && this.responseDelayMs > 0) await pause(this.responseDelayMs);
-    const isHeld = isWatch(url) && url.pathname.split("/").some((part) => this.#held.includes(part));
     return { ...head, body: isHeld ? this.#hold(response, broken, signal) : response };
   }
 

@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	trial     = flag.String("trial", "races", "races, throughput or liveness")
+	trial     = flag.String("trial", "races", "races, throughput, edits or liveness")
 	mode      = flag.String("mode", "package", "plain, builtin for controller-runtime's option, or package")
 	namespace = flag.String("namespace", "default", "an existing namespace")
 )
@@ -36,6 +36,8 @@ func main() {
 		must(json.NewEncoder(os.Stdout).Encode(runRaces(ctx)))
 	case "throughput":
 		must(json.NewEncoder(os.Stdout).Encode(measureThroughput(ctx)))
+	case "edits":
+		must(json.NewEncoder(os.Stdout).Encode(measureEdits(ctx)))
 	default:
 		runWithLiveness(ctx)
 	}

@@ -69,7 +69,7 @@ func (b *busy) reconcile(ctx context.Context, owner int) {
 	case "shared-parent":
 		b.get(ctx, 0)
 		b.patch(ctx, 0)
-	case "same-objects":
+	case "same-objects", "every-second":
 		b.get(ctx, owner)
 		b.patch(ctx, owner)
 	default:
@@ -122,8 +122,8 @@ func versionOf(object client.Object) int {
 	return version
 }
 
-// measureThroughput reconciles each request once, so that the gate holds none back. Only same-objects comes back to
-// the same few.
+// measureThroughput reconciles each request once, so that the gate holds none back. Only same-objects and
+// every-second come back to the same few.
 func measureThroughput(ctx context.Context) pace {
 	mgr := newManager(func(*ctrl.Options) {})
 	direct, err := client.New(ctrl.GetConfigOrDie(), client.Options{})
@@ -135,8 +135,11 @@ func measureThroughput(ctx context.Context) pace {
 		return []string{object.(*corev1.ConfigMap).Data["owner"]}
 	}))
 	requests, result := owners, reconcile.Result{}
-	if *pattern == "same-objects" {
+	switch *pattern {
+	case "same-objects":
 		requests, result.RequeueAfter = parents, time.Millisecond
+	case "every-second":
+		requests, result.RequeueAfter = parents, time.Second
 	}
 	building := ctrl.NewControllerManagedBy(mgr).WatchesRawSource(source.Func(
 		func(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	toolscache "k8s.io/client-go/tools/cache"
+)
+
+// This file asks the API server about the writes that a response doesn't explain, if their events are late.
+//
+// Suppose that a reconcile evicts a Pod and then reads it. The response was only "Success", so after a short wait for
+// the event, we list that Pod by name and put the result into the overlay (read_back.go). If a create has timed out
+// instead, we find out what the store lacks, and the gate waits for that (unknown_writes.go).
+//
+// A late watch often means an overloaded API server. So each informer sends one list at a time, at a limited rate, and
+// the writes that pile up meanwhile share the next one.
+
+const (
+	// An informer sends 20 lists a second at most, after a burst of 40. Every 50 objects count as another list.
+	lookupGap      = 50 * time.Millisecond
+	lookupBurst    = 40
+	objectsPerList = 50
+	// Beyond maxByName objects, one list of their namespace is faster than a list for each, however large it is.
+	maxByName      = 10
+	lookupPageSize = 500
+)
+
+// lookup is what the API server is asked about one write, and what it has said.
+type lookup struct {
+	// readsBack means that a list can make reads show the write. It's false again once that has been tried.
+	readsBack bool
+	// plannedAt is zero unless a request is planned or under way.
+	plannedAt time.Time
+	// isRefused means that the API server won't tell.
+	isRefused bool
+	// head is the version of a consistent read after the write, or 0. A store that has reached it has the write.
+	head uint64
+	// lacking is nil until a list has been compared with the store. It then has the version of each object that the
+	// store was missing, or 0 for one that it must drop. In a quiet cluster, head may only come with the next bookmark.
+	lacking map[string]uint64
+}
+
+// lookups is an informer's queue, which its mutex guards.
+type lookups struct {
+	due       []*ownWrite
+	isRunning bool
+	// paidAt is when the lists so far have been paid off.
+	paidAt time.Time
+}
+
+// pause returns how long the next list has to wait.
+func (l *lookups) pause(now time.Time) time.Duration {
+	if !l.paidAt.After(now) {
+		return 0
+	}
+	return l.paidAt.Sub(now) - (lookupBurst-1)*lookupGap
+}
+
+func (l *lookups) dropFinished() {
+	l.due = slices.DeleteFunc(l.due, func(row *ownWrite) bool {
+		return row.state() >= writeShown || row.lookup.plannedAt.IsZero()
+	})
+}
+
+// planLookup gives the event a short time, unless an older write shows that the watch is slower than that. The caller
+// holds the mutex.
+func (i *informer) planLookup(row *ownWrite) {
+	isWanted := row.lookup.readsBack || (row.state() == writeUnknown && row.lookup.lacking == nil)
+	if !isWanted || row.state() >= writeShown || row.lookup.isRefused || !row.lookup.plannedAt.IsZero() {
+		return
+	}
+	delay := i.cluster.limits.event - time.Since(row.since)
+	if row.lookup.readsBack && i.lacksWriteSince(time.Now().Add(-i.cluster.limits.event)) {
+		delay = 0
+	}
+	i.lookUpAfter(row, delay)
+}
+
+func (i *informer) lacksWriteSince(since time.Time) bool {
+	for _, rows := range i.writes {
+		if rows[0].isCertain && rows[0].since.Before(since) {
+			return true
+		}
+	}
+	return false
+}
+
+// lookUpAfter needs the mutex.
+func (i *informer) lookUpAfter(row *ownWrite, delay time.Duration) {
+	row.lookup.plannedAt = time.Now()
+	time.AfterFunc(delay, func() {
+		i.mu.Lock()
+		i.lookups.due = append(i.lookups.due, row)
+		isFirst := !i.lookups.isRunning
+		i.lookups.isRunning = true
+		i.mu.Unlock()
+		if isFirst {
+			i.runLookups()
+		}
+	})
+}
+
+func (i *informer) runLookups() {
+	for {
+		i.mu.Lock()
+		i.lookups.dropFinished()
+		if len(i.lookups.due) == 0 {
+			i.lookups.isRunning = false
+			i.mu.Unlock()
+			return
+		}
+		if pause := i.lookups.pause(time.Now()); pause > 0 {
+			i.mu.Unlock()
+			time.Sleep(pause)
+			continue
+		}
+		next := i.nextBatch()
+		i.mu.Unlock()
+		if next.readsBack {
+			i.readBack(next)
+		} else {
+			i.verify(next)
+		}
+	}
+}
+
+// batch has the writes that one list is for.
+type batch struct {
+	rows      []*ownWrite
+	readsBack bool
+	// scope keeps the informer's selectors, because they decide what it will hold, and a permission can depend on them.
+	scope *scope
+	// needsHead means that the API server's version may make the list unnecessary.
+	needsHead bool
+}
+
+// covers says whether the list is about the key, apart from the informer's own selectors.
+func (b batch) covers(key string) bool {
+	namespace, name, _ := toolscache.SplitMetaNamespaceKey(key)
+	only, isByName := b.scope.fields.RequiresExactMatch(nameField)
+	return (b.scope.namespace == "" || b.scope.namespace == namespace) && (!isByName || name == only)
+}
+
+// nextBatch adds the writes of the same namespace to the first one that is due. The caller holds the mutex.
+func (i *informer) nextBatch() batch {
+	first := i.lookups.due[0]
+	namespace, name, _ := toolscache.SplitMetaNamespaceKey(first.key)
+	narrowed := *i.scope.Load()
+	if namespace != "" {
+		narrowed.namespace = namespace
+	}
+	next := batch{readsBack: first.lookup.readsBack, scope: &narrowed, needsHead: name == "" && first.lookup.head == 0}
+	isWanted := func(row *ownWrite) bool {
+		isDue := row.lookup.readsBack || !row.lookup.plannedAt.IsZero()
+		return isDue && row.lookup.readsBack == next.readsBack && row.state() < writeShown
+	}
+	keys := 0
+	for key, rows := range i.writes {
+		if other, _, _ := toolscache.SplitMetaNamespaceKey(key); other == namespace && slices.ContainsFunc(rows, isWanted) {
+			next.rows, keys = append(next.rows, rows...), keys+1
+		}
+	}
+	if name != "" && keys <= max(1, min(maxByName, int(i.objects.Load())/objectsPerList)) {
+		next.rows, next.scope = slices.Clone(i.writes[first.key]), narrowed.with(nameField, name)
+	}
+	next.rows = slices.DeleteFunc(next.rows, func(row *ownWrite) bool { return !isWanted(row) })
+	return next
+}
+
+// listAll calls list for each page, which returns its metadata and the number of its objects.
+func (i *informer) listAll(
+	list func(context.Context, metav1.ListOptions) (metav1.ListMeta, int, error),
+) (uint64, error) {
+	options := metav1.ListOptions{Limit: lookupPageSize}
+	for {
+		page, objects, err := list(i.cluster.ofManager().lifetime, options)
+		i.payForList(objects)
+		if options.Continue = page.Continue; err != nil || page.Continue == "" {
+			return parseVersion(page.ResourceVersion), err
+		}
+	}
+}
+
+func (i *informer) payForList(objects int) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if now := time.Now(); i.lookups.paidAt.Before(now) {
+		i.lookups.paidAt = now
+	}
+	i.lookups.paidAt = i.lookups.paidAt.Add(time.Duration(1+objects/objectsPerList) * lookupGap)
+}
+
+// finishBatch calls apply for each write under the mutex, and then checks whether they have arrived.
+func (i *informer) finishBatch(done batch, apply func(*ownWrite)) {
+	var callbacks []func()
+	i.mu.Lock()
+	for _, row := range done.rows {
+		row.lookup.plannedAt = time.Time{}
+	}
+	i.lookups.dropFinished()
+	for _, row := range done.rows {
+		if row.state() < writeShown {
+			callbacks = append(callbacks, i.change(row, func() { apply(row) }))
+		}
+	}
+	i.mu.Unlock()
+	callAll(callbacks)
+	for _, row := range done.rows {
+		i.check(row.key, 0)
+	}
+}
+
+// hasWhatWasListed says whether the store has caught up with a lookup. The caller holds the mutex.
+func (i *informer) hasWhatWasListed(with *lookup, view cacheView) bool {
+	if with.head == 0 || view.isBlocked {
+		return false
+	}
+	if view.reached >= with.head {
+		return true
+	}
+	for key, version := range with.lacking {
+		if current := i.view(key, 0); current.isBlocked || !isAsListed(current.cached, version, with.head) {
+			return false
+		}
+		delete(with.lacking, key)
+	}
+	return with.lacking != nil
+}
+
+// isAsListed compares what a store has with the version that a list at head has, which is 0 for no object.
+func isAsListed(cached metav1.Object, listed, head uint64) bool {
+	if listed == 0 {
+		return cached == nil || versionOf(cached) > head
+	}
+	return cached != nil && versionOf(cached) >= listed
+}

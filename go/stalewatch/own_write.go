@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"cmp"
+	"math"
+	"sync/atomic"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// writeState is how far a write has come for one informer. It only ever moves down this list.
+type writeState int32
+
+const (
+	// writeSent has no response yet.
+	writeSent writeState = iota
+	// writeUnknown may never reach the informer, because it has no response or the selectors may exclude it. Only the
+	// API server can tell.
+	writeUnknown
+	// writeAnswered must reach the informer, and reads lack it until then.
+	writeAnswered
+	// writeShown is in the overlay, so reads include it.
+	writeShown
+	// writeOverdue is missing after MaxWait. Nothing waits for it anymore, but it still shows how stale the cache is.
+	writeOverdue
+	// writeSeen has arrived or never will, and has left the table.
+	writeSeen
+)
+
+// ownWrite is a write as one informer sees it, and a row of that informer's table (own_writes.go).
+type ownWrite struct {
+	write
+	informer *informer
+	// progress is its writeState, which only changes under the informer's mutex.
+	progress atomic.Int32
+
+	// Until the response, before is what the store had under the name in the URL, or nil. flight is nil unless the
+	// write can enter the overlay.
+	before metav1.Object
+	flight *flight
+
+	scope *scope
+	// since is the time of the response.
+	since time.Time
+	// previous is what reads showed when the response arrived, and result is the object in the response. Each is nil if
+	// it's unknown, or if no read waits for the write.
+	previous *candidate
+	result   *candidate
+	// after is a version that the object is known to have had before the write, or 0.
+	after uint64
+	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
+	isSelected bool
+	// isUnseen means that the write has no version, and that the informer has yet to receive even the object itself.
+	isUnseen bool
+	// isCertain means that the informer must receive an event, so that a delay is evidence of its lag.
+	isCertain bool
+
+	// The informer's mutex guards the other fields.
+	lookup lookup
+	// hasTimedOut means that it was still holding its object when its limit ended.
+	hasTimedOut bool
+	onChange    func()
+	// changed is nil unless someone is waiting for the next change.
+	changed chan struct{}
+}
+
+func (w *ownWrite) state() writeState {
+	return writeState(w.progress.Load())
+}
+
+const untilItChanges = time.Duration(math.MaxInt64)
+
+// holdsFor returns for how much longer the write holds back its object.
+func (w *ownWrite) holdsFor(now time.Time) time.Duration {
+	switch state, with := w.state(), w.informer.cluster; {
+	case state >= writeOverdue:
+		return 0
+	case state == writeShown && !with.waitsForCache:
+		return with.limits.hold - now.Sub(w.since)
+	default:
+		return untilItChanges
+	}
+}
+
+// isAwaited says whether a read may have to wait for the write. The caller holds the mutex.
+func (w *ownWrite) isAwaited() bool {
+	state := w.state()
+	return state == writeAnswered || (state == writeUnknown && w.lookup.readsBack)
+}
+
+// isExpected says whether later writes of the key only arrive after this one.
+func (w *ownWrite) isExpected() bool {
+	state := w.state()
+	return w.isCertain && state < writeOverdue
+}
+
+// notify returns false if nothing has to wait for the write anymore. Otherwise, each change calls onChange, without a
+// lock.
+func (w *ownWrite) notify(onChange func()) bool {
+	w.informer.mu.Lock()
+	defer w.informer.mu.Unlock()
+	if w.state() >= writeOverdue {
+		return false
+	}
+	w.onChange = onChange
+	if w.state() == writeUnknown {
+		w.informer.planLookup(w)
+	}
+	return true
+}
+
+// nextChange returns nil unless the condition holds, which it checks under the mutex. The channel is closed at the
+// write's next change.
+func (w *ownWrite) nextChange(condition func(*ownWrite) bool) <-chan struct{} {
+	w.informer.mu.Lock()
+	defer w.informer.mu.Unlock()
+	if !condition(w) {
+		return nil
+	}
+	if w.changed == nil {
+		w.changed = make(chan struct{})
+	}
+	return w.changed
+}
+
+// cacheView is what an informer knows of one key.
+type cacheView struct {
+	// cached is nil if the store lacks the key.
+	cached metav1.Object
+	// reached is a version up to which the store has all changes of the key.
+	reached uint64
+	// removed is zero unless the key has recently left the store.
+	removed removal
+	// isBlocked means that the store can't be read, so cached says nothing.
+	isBlocked bool
+}
+
+// removal is the event with which an object has left a store.
+type removal struct {
+	uid     types.UID
+	version uint64
+}
+
+// mayBeSame allows for an empty UID, which a Transform or an eviction leaves.
+func mayBeSame(one, other types.UID) bool {
+	return one == "" || other == "" || one == other
+}
+
+// isShownBy says whether the informer has received the write.
+func (w *ownWrite) isShownBy(view cacheView) bool {
+	if w.isUnknown || view.isBlocked {
+		return false
+	}
+	isRemoved := w.isDeletion && mayBeSame(view.removed.uid, w.uid) &&
+		view.removed.version > w.after && view.removed.version >= w.version
+	switch cached := view.cached; {
+	case cached == nil && w.isUnseen:
+		return isRemoved
+	case cached == nil:
+		return !w.isSelected || view.reached >= w.version
+	case cmp.Or(versionOf(cached), view.reached) < w.version: // A Transform may have removed the object's version.
+		return false
+	case w.shows == nil:
+		return true
+	case cached.GetUID() == "" || w.uid == "":
+		return isRemoved || w.shows(cached)
+	case cached.GetUID() != w.uid: // This is a successor, or a predecessor of an object that is unseen.
+		return isRemoved || !w.isUnseen
+	default:
+		return w.shows(cached)
+	}
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// readBack lists the objects of a scale, an eviction, a binding or a collection delete, and puts them into the overlay.
+// If that fails, the writes wait for the watch like any other that reads can't show.
+func (i *informer) readBack(of batch) {
+	list := i.beginFlight(target{})
+	defer i.overlay.endFlight(list)
+	// A key keeps its empty write if the list lacks it.
+	found := map[string]write{}
+	for _, row := range of.rows {
+		found[row.key] = write{}
+	}
+	head, err := i.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
+		page, err := i.cluster.listObjects(ctx, of.scope, options, i.cachedType.isMetadata)
+		for _, item := range page.Items {
+			listed, itemErr := i.parseListed(item)
+			if _, isWanted := found[listed.key]; isWanted {
+				found[listed.key] = listed
+			}
+			err = errors.Join(err, itemErr)
+		}
+		return page.Metadata, len(page.Items), err
+	})
+	if err != nil && !i.cluster.ofManager().hasEnded() {
+		i.logger().Info("Cannot read a write back, so reads lack it for now", "reason", failureOf(err).reason)
+	}
+	isShown := map[string]bool{}
+	for key, listed := range found {
+		isShown[key] = err == nil && i.overlayListed(list, key, listed, head)
+	}
+	i.finishBatch(of, func(row *ownWrite) {
+		row.lookup.readsBack = false
+		if err == nil {
+			row.lookup.head, row.lookup.lacking = head, map[string]uint64{row.key: found[row.key].version}
+		}
+		if isShown[row.key] {
+			row.progress.Store(int32(writeShown))
+		} else if row.onChange != nil {
+			i.planLookup(row)
+		}
+	})
+}
+
+// parseListed turns an item of a list into the response that a write of it would have had. The items of built-in types
+// lack their kind.
+func (i *informer) parseListed(item map[string]json.RawMessage) (write, error) {
+	object := &metav1.PartialObjectMetadata{}
+	if err := json.Unmarshal(item[metadataMember], &object.ObjectMeta); err != nil {
+		return write{}, err
+	}
+	object.SetGroupVersionKind(i.cachedType.GroupVersionKind)
+	item["apiVersion"], _ = json.Marshal(object.APIVersion)
+	item["kind"], _ = json.Marshal(object.Kind)
+	body, err := json.Marshal(item)
+	return write{key: keyOf(object), version: versionOf(object), object: object, body: body, isListed: true}, err
+}
+
+// overlayListed returns true if reads show what a list at head has under the key.
+func (i *informer) overlayListed(list *flight, key string, listed write, head uint64) bool {
+	if listed.isListed {
+		return i.overlayWrite(list, listed, nil)
+	}
+	// Without its version, an object in the store outranks the overlay.
+	if cached := i.get(key); list == nil || head == 0 || (cached != nil && versionOf(cached) == 0) {
+		return false
+	}
+	return i.overlay.change(list, key, func(e *entry) { e.emptyAt(head) })
+}
+
+// awaitReadBack returns once reads show those of the writes that a list can explain, or that has taken too long. The
+// limit starts with the oldest request in the queue, so that an overloaded API server doesn't delay every read.
+func (i *informer) awaitReadBack(ctx context.Context, writes []*ownWrite) {
+	deadline := time.Now().Add(readWaitLimit)
+	i.requestLookups(writes)
+	i.mu.Lock()
+	if due := i.lookups.due; len(due) > 0 && !due[0].lookup.plannedAt.IsZero() {
+		deadline = due[0].lookup.plannedAt.Add(readWaitLimit)
+	}
+	i.mu.Unlock()
+	for _, row := range writes {
+		awaitChange(ctx, row.nextChange(func(w *ownWrite) bool { return w.isAwaited() && w.lookup.readsBack }), deadline)
+	}
+}
+
+// requestLookups is for writes that a read or a reconcile is waiting for.
+func (i *informer) requestLookups(writes []*ownWrite) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for _, row := range writes {
+		i.planLookup(row)
+	}
+}
