@@ -57,7 +57,7 @@ export async function playRepeated(namespace: string, trial: RepeatedTrial): Pro
   const startedAt = performance.now();
   const editMs: number[] = [];
   if (pattern === "every-second") await sleep(MEASURED_MS);
-  for (let index = 0; pattern === "edits" && index < EDITS; index += 1) {
+  for (let index = 0; index < (pattern === "edits" ? EDITS : 0); index += 1) {
     // Half of the edits directly follow the previous write, when the gate is most likely to hold the object.
     await sleep((index % 2) * 1_000);
     awaited = { edit: String(index), ...Promise.withResolvers<void>() };

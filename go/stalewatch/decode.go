@@ -52,20 +52,25 @@ func decode(body []byte, into message) error {
 	return json.Unmarshal(body, into)
 }
 
+// noDeleteOptions is shared, so nothing may change it.
+var noDeleteOptions = &metav1.DeleteOptions{}
+
 // deleteOptionsOf reads the options of a delete or an eviction, which are in its body. For any other request, and for a
 // body that it cannot read, it returns the defaults.
 func deleteOptionsOf(request *http.Request, written target) *metav1.DeleteOptions {
+	isEviction := written.subresource == "eviction"
+	if !isEviction && request.Method != http.MethodDelete {
+		return noDeleteOptions
+	}
 	eviction := &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{}}
 	var content message = eviction.DeleteOptions
-	isEviction := written.subresource == "eviction"
 	if isEviction {
 		content = eviction
 	}
-	hasOptions := isEviction || request.Method == http.MethodDelete
-	if hasOptions && decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
+	if decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
 		return eviction.DeleteOptions
 	}
-	return &metav1.DeleteOptions{}
+	return noDeleteOptions
 }
 
 // copyOfBody returns nil if the body can be read only once.

@@ -43,9 +43,13 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 		return highest, false
 	}
 	// A store can be ahead of the events that its informer has delivered.
+	informers := map[*informer]bool{}
 	for _, row := range writes {
 		row.informer.check(row.key, 0)
-		row.informer.requestLookups([]*ownWrite{row})
+		informers[row.informer] = true
+	}
+	for each := range informers {
+		each.requestLookups(writes)
 	}
 
 	g.mu.Lock()

@@ -260,10 +260,12 @@ func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 	if isChange {
 		i.backlog.noteHandled(versionOf(object))
 	}
-	lacksWrites := len(i.writes) > 0
+	lacksWrites, hasNameless := len(i.writes) > 0, i.hasNameless(object)
 	i.mu.Unlock()
 	if lacksWrites || i.overlay.count.Load() > 0 {
 		i.check(keyOf(object), versionOf(object))
+	}
+	if hasNameless {
 		i.checkNameless(object.GetNamespace())
 	}
 }
@@ -290,9 +292,12 @@ func (i *informer) noteRemoval(object metav1.Object) {
 		i.removals = map[string]removal{}
 	}
 	i.removals[key] = removal{uid: object.GetUID(), version: versionOf(object)}
+	hasNameless := i.hasNameless(object)
 	i.mu.Unlock()
 	i.check(key, 0)
-	i.checkNameless(object.GetNamespace())
+	if hasNameless {
+		i.checkNameless(object.GetNamespace())
+	}
 }
 
 // storeEntry is what a store has under one key, and its version from just before.

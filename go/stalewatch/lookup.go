@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -67,15 +68,26 @@ func (l *lookups) dropFinished() {
 	})
 }
 
-// planLookup gives the event a short time, unless an older write shows that the watch is slower than that. The caller
-// holds the mutex.
-func (i *informer) planLookup(row *ownWrite) {
+// requestLookups is for the writes that a read or a reconcile is waiting for. It ignores those of other informers.
+func (i *informer) requestLookups(writes []*ownWrite) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	isLate := sync.OnceValue(func() bool { return i.lacksWriteSince(time.Now().Add(-i.cluster.limits.event)) })
+	for _, row := range writes {
+		if row.informer == i {
+			i.planLookup(row, row.lookup.readsBack && isLate())
+		}
+	}
+}
+
+// planLookup gives the event a short time, unless the watch is known to be slower. The caller holds the mutex.
+func (i *informer) planLookup(row *ownWrite, isLate bool) {
 	isWanted := row.lookup.readsBack || (row.state() == writeUnknown && row.lookup.lacking == nil)
 	if !isWanted || row.state() >= writeShown || row.lookup.isRefused || !row.lookup.plannedAt.IsZero() {
 		return
 	}
 	delay := i.cluster.limits.event - time.Since(row.since)
-	if row.lookup.readsBack && i.lacksWriteSince(time.Now().Add(-i.cluster.limits.event)) {
+	if isLate {
 		delay = 0
 	}
 	i.lookUpAfter(row, delay)

@@ -108,7 +108,7 @@ func (w *ownWrite) notify(onChange func()) bool {
 	}
 	w.onChange = onChange
 	if w.state() == writeUnknown {
-		w.informer.planLookup(w)
+		w.informer.planLookup(w, false)
 	}
 	return true
 }

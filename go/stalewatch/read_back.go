@@ -47,7 +47,7 @@ func (i *informer) readBack(of batch) {
 		if isShown[row.key] {
 			row.progress.Store(int32(writeShown))
 		} else if row.onChange != nil {
-			i.planLookup(row)
+			i.planLookup(row, false)
 		}
 	})
 }
@@ -90,14 +90,5 @@ func (i *informer) awaitReadBack(ctx context.Context, writes []*ownWrite) {
 	i.mu.Unlock()
 	for _, row := range writes {
 		awaitChange(ctx, row.nextChange(func(w *ownWrite) bool { return w.isAwaited() && w.lookup.readsBack }), deadline)
-	}
-}
-
-// requestLookups is for writes that a read or a reconcile is waiting for.
-func (i *informer) requestLookups(writes []*ownWrite) {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	for _, row := range writes {
-		i.planLookup(row)
 	}
 }

@@ -97,13 +97,12 @@ func isNameless(key string) bool {
 	return key == "" || strings.HasSuffix(key, "/")
 }
 
-// checkNameless is for an event, which may be what such a write is waiting for.
+// hasNameless says whether such a write may be waiting for the object's event. The caller holds the mutex.
+func (i *informer) hasNameless(object metav1.Object) bool {
+	return len(i.writes) > 0 && len(i.writes[""])+len(i.writes[object.GetNamespace()+"/"]) > 0
+}
+
 func (i *informer) checkNameless(namespace string) {
-	i.mu.Lock()
-	hasAny := len(i.writes[""])+len(i.writes[namespace+"/"]) > 0
-	i.mu.Unlock()
-	if hasAny {
-		i.check("", 0)
-		i.check(namespace+"/", 0)
-	}
+	i.check("", 0)
+	i.check(namespace+"/", 0)
 }

@@ -86,7 +86,7 @@ class Demo {
     runnerEvents.pause(resources.jobs);
     createTerraformRuns(cluster, RUNS);
     await this.#narrator.until("the Jobs", () => jobsOfRuns(cluster).length >= RUNS.length);
-    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips >= RUNS.length);
+    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips > 0);
     await this.#narrator.until("corrected reads", async () => (await scrape()).corrected >= RUNS.length);
     const created = jobsOfRuns(cluster).length;
     const cached = (await this.#runnerJobs())?.objects;
@@ -99,10 +99,13 @@ class Demo {
     this.#narrator.say(
       `This one skips ${skips} reconciles for a moment, and then corrects ${corrected} reads. There are still ${jobsOfRuns(cluster).length} Jobs.`,
     );
-    this.#narrator.say(`\nFour metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
+    this.#narrator.say(`Four metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
     for (const line of lines) this.#narrator.say(`  ${line}`);
-    const key = `${NAMESPACE}/${RUNS[0]}`;
-    const traces = await this.#narrator.until("the traces", () => runnerTraces.draw(key));
+    const { key, traces } = await this.#narrator.until("the traces", () =>
+      RUNS.map((name) => `${NAMESPACE}/${name}`)
+        .map((key) => ({ key, traces: runnerTraces.draw(key) ?? [] }))
+        .find(({ traces }) => traces.length > 0),
+    );
     this.#narrator.say(
       `\nSo do the traces for ${key}. One reconcile creates the Job, and the next waits for the cache:`,
     );

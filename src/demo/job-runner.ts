@@ -50,21 +50,22 @@ export function jobRunner(): ManagedController {
     for: terraformRuns,
     owns: [resources.jobs],
     intervals: [NextRun, JobRunning],
+    concurrency: 3,
     async reconcile({ object: run, cached, write, now, requeue }) {
       const [job] = cached(resources.jobs).ownedBy(run);
-      let dueMs = Date.parse(run.status?.nextRunTime ?? "");
-      if (!job || dueMs <= now()) {
-        await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
-        if (job) await write.delete(resources.jobs, job.metadata);
-        dueMs = now() + NextRun.ms;
-      }
+      const plannedMs = Date.parse(run.status?.nextRunTime ?? "");
+      const isDue = !job || plannedMs <= now();
+      const dueMs = isDue ? now() + NextRun.ms : plannedMs;
       const repeats = run.spec?.repeats === true;
       const status = { phase: "Applying", observedGeneration: run.metadata.generation };
+      // This comes first so that its event triggers the next reconcile right after the create, however slow the machine is.
       await write.patchStatus(
         run,
         { ...status, ...(repeats && { nextRunTime: rfc3339(dueMs) }) },
         { fieldManager: RUNNER },
       );
+      if (isDue) await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
+      if (isDue && job) await write.delete(resources.jobs, job.metadata);
       if (repeats) return requeue.after(NextRun, Math.max(0, dueMs - now()));
       return job && isFinishedJob(job) ? undefined : requeue.after(JobRunning);
     },

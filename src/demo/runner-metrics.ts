@@ -3,12 +3,12 @@ import type { Stage } from "./stage.ts";
 
 const SKIPS = /^stale_sync_skips_total\{.*resource="jobs".*\} (\d+)$/m;
 const CORRECTED = /^stalewatch_corrected_reads_total\{.*resource="jobs".*\} (\d+)$/m;
-const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/m;
-const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/m;
+const SKIPS_AND_CORRECTED = new RegExp(`${SKIPS.source}|${CORRECTED.source}`, "gm");
+const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/gm;
+const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/gm;
 
 const MEANINGS: readonly (readonly [series: RegExp, meaning: string])[] = [
-  [SKIPS, "Reconciles skipped because the Job cache was stale"],
-  [CORRECTED, "Reads of that cache that were corrected with the controller's own writes"],
+  [SKIPS_AND_CORRECTED, "Reconciles skipped because the Job cache was stale, and reads corrected with its own writes"],
   [STORE_VERSION, "The resourceVersion that this cache has reached"],
   [REQUEUES, "JobRunning requeues that an earlier event made unnecessary"],
 ];
@@ -19,7 +19,7 @@ export interface RunnerMetrics {
   readonly skips: number;
   /** How many reads of that cache it has corrected. */
   readonly corrected: number;
-  /** The lines about its Jobs as it exports them, each after a comment with its meaning. */
+  /** The lines about its Jobs as it exports them, after comments with their meaning. */
   readonly lines: readonly string[];
 }
 
@@ -29,8 +29,8 @@ export async function readRunnerMetrics({ urls }: Stage, narrator: Narrator): Pr
     skips: Number(SKIPS.exec(text)?.[1] ?? 0),
     corrected: Number(CORRECTED.exec(text)?.[1] ?? 0),
     lines: MEANINGS.flatMap(([series, meaning]) => {
-      const line = series.exec(text)?.[0];
-      return line === undefined ? [] : [`# ${meaning}`, line];
+      const lines = text.match(series)?.toSorted() ?? [];
+      return lines.length === 0 ? [] : [`# ${meaning}`, ...lines];
     }),
   };
 }

@@ -56,7 +56,7 @@ export class PendingWrites<T extends KubeObject> {
 
   /** Without a `uid`, this covers every object that has had the holder's key. */
   heldBy(id: string, uid?: string): readonly OwnWrite[] {
-    const rows = this.#byHolder.get(id);
+    const rows = this.#byHolder.size > 0 && this.#byHolder.get(id);
     if (!rows) return NONE;
     const isHolder = (holder: Holder): boolean => holder.id === id && (uid ?? holder.uid) === holder.uid;
     return [...rows].filter(({ holders }) => holders.some(isHolder));

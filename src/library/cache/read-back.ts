@@ -77,7 +77,9 @@ export class ReadBack<T extends KubeObject> {
     const { writes, conditions, env, signal } = this.#options;
     for (const write of this.#queued) {
       // If an older write is still missing, this one's event can't be any faster.
-      const dueAt = Math.min(write.at, writes.oldest?.at ?? write.at) + EVENT_WAIT_MS;
+      const lateAt = Math.min(write.at, writes.oldest?.at ?? write.at) + EVENT_WAIT_MS;
+      // If reads don't have the object, there may be no event at all.
+      const dueAt = write.arrival.isCertain || write.shownUid ? lateAt : 0;
       const hasArrived = await conditions.waitUntil(() => !this.#isUnshown(write), dueAt, env.clock, signal);
       const delayMs = hasArrived ? 0 : this.#rate.reserve(env.clock.monotonic());
       if (delayMs > 0) await pause(env.clock, delayMs, signal);

@@ -19,21 +19,29 @@ export function outcomeOf(
   cached: Resource,
   isSameCluster: boolean,
 ): WriteOutcome | undefined {
-  const { kind, items, details } = isRecord(body) ? body : {};
   if (subresource === "eviction") return { type: "evicted" };
   if (subresource === "binding") return { type: "bound" };
-  if (verb === "deletecollection") {
-    if (items === undefined) return { type: "unknown" };
-    return { type: "collection", deleted: recordsIn(items).flatMap((item) => objectIn(item)?.metadata ?? []) };
-  }
+  if (verb === "deletecollection") return collectionIn(body);
   const object = objectIn(body);
-  if (verb === "delete" && (!object || isGone(object))) {
-    // Without a Status or the object, it may only be terminating. As after an eviction, we then have to look.
-    if (!isSameCluster || (!object && kind !== "Status")) return { type: "evicted" };
-    const uid = isRecord(details) ? details["uid"] : undefined;
-    return { type: "removed", removed: object?.metadata ?? (typeof uid === "string" && uid ? { uid } : {}) };
-  }
+  // As after an eviction, we then have to look up what has become of the object.
+  if (verb === "delete" && (!object || isGone(object)))
+    return (isSameCluster && removalIn(body)) || { type: "evicted" };
   if (!object) return undefined;
   if (isSameCluster && object.kind === cached.kind) return { type: "stored", resource, object };
   return { type: subresource === "scale" ? "scaled" : "versioned", metadata: object.metadata };
+}
+
+function collectionIn(body: unknown): WriteOutcome {
+  const items = isRecord(body) ? body["items"] : undefined;
+  if (items === undefined) return { type: "unknown" };
+  return { type: "collection", deleted: recordsIn(items).flatMap((item) => objectIn(item)?.metadata ?? []) };
+}
+
+/** Returns undefined if the response is neither the object nor a Status, because the object may then only be terminating. */
+function removalIn(body: unknown): WriteOutcome | undefined {
+  const object = objectIn(body);
+  if (object) return { type: "removed", removed: object.metadata };
+  if (!isRecord(body) || body["kind"] !== "Status") return undefined;
+  const uid = isRecord(body["details"]) ? body["details"]["uid"] : undefined;
+  return { type: "removed", removed: typeof uid === "string" && uid ? { uid } : {} };
 }

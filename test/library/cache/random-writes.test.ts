@@ -38,6 +38,12 @@ const histories = fc.record({
 });
 
 type Value<A> = A extends fc.Arbitrary<infer V> ? V : never;
+type Verb = Value<typeof write>["verb"];
+
+const draftOf = (name: string) => ({
+  metadata: { namespace: "shop", name, labels: { lit: "yes" } },
+  spec: { approved: true },
+});
 
 /** Every state that one name has had, and the oldest that a read may still return. */
 class Timeline {
@@ -83,30 +89,33 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
   const failures: unknown[] = [];
   scene.cache.addHandler(() => void Promise.try(check).catch((error: unknown) => failures.push(error)));
 
+  function writeAsOther(verb: Verb, name: string): void {
+    const ref = { namespace: "shop", name };
+    const metadata = cluster.objects.get(runs, ref)?.metadata;
+    if (verb === "create") return void (metadata ?? cluster.objects.create<Run>(runs, draftOf(name)));
+    if (!metadata || (verb === "hold" && metadata.deletionTimestamp)) return;
+    if (verb === "delete" || verb === "deleteAll") cluster.objects.delete(runs, ref);
+    else cluster.objects.patch(runs, ref, CHANGES[verb]);
+  }
+
+  function writeAsOwn(verb: Verb, name: string): Promise<unknown> {
+    const ref = { namespace: "shop", name };
+    if (verb === "create") return scene.write.create(runs, draftOf(name));
+    if (verb === "delete") return scene.write.delete(runs, ref);
+    if (verb !== "deleteAll") return scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
+    return scene.write.deleteCollection(runs, { namespace: "shop", fieldSelector: `metadata.name=${name}` });
+  }
+
   async function send({ type, verb, name, responseMs, listMs, isLost }: Value<typeof write>): Promise<void> {
     const ref = { namespace: "shop", name };
     const timeline = timelines.get(name) as Timeline;
     const uid = cluster.objects.get(runs, ref)?.metadata.uid;
-    const draft = { metadata: { ...ref, labels: { lit: "yes" } }, spec: { approved: true } };
-    if (type === "other") {
-      if (verb === "create") return void (uid ?? cluster.objects.create<Run>(runs, draft));
-      if (!uid || (verb === "hold" && cluster.objects.get(runs, ref)?.metadata.deletionTimestamp)) return;
-      return void (verb === "delete" || verb === "deleteAll"
-        ? cluster.objects.delete(runs, ref)
-        : cluster.objects.patch(runs, ref, CHANGES[verb]));
-    }
+    if (type === "other") return writeAsOther(verb, name);
     // The response to a delete has no version. If we never saw that object, we can't tell its predecessors from its successors.
     const isBlind = verb === "delete" && reads.get(ref)?.metadata.uid !== uid;
     scene.network.responseMs = ({ method }) => (method === "GET" ? listMs : responseMs);
     const loss = isLost ? faults.loseAnswers({ match: { verb: ["create", "deletecollection"] }, times: 1 }) : undefined;
-    const sent =
-      verb === "create"
-        ? scene.write.create(runs, draft)
-        : verb === "delete"
-          ? scene.write.delete(runs, ref)
-          : verb === "deleteAll"
-            ? scene.write.deleteCollection(runs, { namespace: "shop", fieldSelector: `metadata.name=${name}` })
-            : scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
+    const sent = writeAsOwn(verb, name);
     const succeeded = sent.then(
       () => true,
       (error: unknown) => (error instanceof ApiError ? false : Promise.reject(error as Error)),

@@ -66,6 +66,11 @@ describe("a read right after", () => {
     expect([scene.cache.lister.list().length, scene.names()]).toEqual([1, []]);
   });
 
+  it("the eviction of a pod outside the cache doesn't wait for an event", async () => {
+    await using scene = await startWithPods(1, 0, { labelSelector: "app=other" });
+    expect(await scene.time(() => scene.evict("p0"))).toEqual({ ms: 0, names: [] });
+  });
+
   it("a collection delete shows which objects are gone and which are terminating, after one list", async () => {
     await using scene = await startWithPods(20, FROZEN);
     scene.cluster.objects.patch(pods, ref("p3"), { metadata: { finalizers: ["example.com/hold"] } });

@@ -109,6 +109,7 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     const runner = new Controller("job-runner", {
       for: { resource: resources.configMaps, scope: { namespace, labelSelector: "run=once" } },
       owns: [{ resource: resources.jobs, scope: { namespace } }],
+      waitForCache: true,
       async reconcile({ object, cached, write }) {
         if (cached(resources.jobs).ownedBy(object).length > 0) return;
         await write.create(resources.jobs, {

@@ -52,7 +52,7 @@ async function main() {
     await until(() => reconciles === 1);
     controller.enqueue({ namespace, name: "a" });
     const skipped = new RegExp('^stale_sync_skips_total.controller="' + namespace + '".*"jobs". [1-9]', "m");
-    await until(async () => reconciles === 2 || skipped.test(await registry.metrics()));
+    await until(async () => reconciles === 2 || isDone || skipped.test(await registry.metrics()));
     cluster.faults.delay(resources.jobs, 0);
     await until(() => isDone);
     stop.abort();

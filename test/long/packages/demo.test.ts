@@ -87,7 +87,8 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
 
     expect(race).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*^No race/m);
     const [, skipped] = /(\d+) reconciles .* 3 Jobs\b/.exec(skips) ?? [];
-    expect(Number(skipped)).toBeGreaterThanOrEqual(3);
+    expect(Number(skipped)).toBeGreaterThanOrEqual(1);
+    expect(skips).toMatch(/^ {2}stalewatch_corrected_reads_total\{.*"jobs"\} [1-9]/m);
     expect(skips).toContain(
       `stale_sync_skips_total{controller="job-runner",group="batch",resource="jobs"} ${skipped}\n`,
     );

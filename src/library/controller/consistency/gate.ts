@@ -37,8 +37,6 @@ export interface CacheSkips {
   readonly longestWaitMs: number;
 }
 
-const NONE: readonly StaleCache[] = [];
-
 /**
  * Holds back the reconcile of a key while the caches lack what its earlier reconciles wrote or deleted.
  *
@@ -117,7 +115,7 @@ export class ConsistencyGate {
 
   /** Returns the caches that the key must wait for. `uid` is that of its object, if there is one. */
   findStaleCaches(key: string, uid: string | undefined): readonly StaleCache[] {
-    let stale = NONE;
+    const stale: StaleCache[] = [];
     for (const { cached, waitSeconds } of this.#gated.values()) {
       const { cache, resource, groupResource } = cached;
       const writes = cache.pendingWrites.heldBy(this.#idOf(key), uid).filter((write) => this.#holds(cache, write));
@@ -130,7 +128,7 @@ export class ConsistencyGate {
         await cache.waitUntil(isReleased, last.at + SHORT_HOLD_MS, signal);
         await cache.when(isReleased, signal);
       };
-      stale = [...stale, { resource, groupResource, waitSeconds, missing: last, whenCaughtUp }];
+      stale.push({ resource, groupResource, waitSeconds, missing: last, whenCaughtUp });
     }
     return stale;
   }

@@ -1,5 +1,5 @@
 // Enters each of the process's writes into the tables of the caches that should receive it (cache/pending-writes.ts).
-import { immediateResult, isRecord } from "../../base/index.ts";
+import { type Env, immediateResult, isRecord } from "../../base/index.ts";
 import type { Holder, Informer, WriteOutcome } from "../../cache/index.ts";
 import {
   ApiError,
@@ -22,7 +22,6 @@ import {
 import { covers } from "../caches.ts";
 import type { ForeignWrite } from "../reconcile/foreign-write.ts";
 import { MissingWrites } from "./missing-writes.ts";
-import type { ProcessWrites } from "./process-writes.ts";
 
 /** Whoever sends a write. */
 export interface Author {
@@ -38,7 +37,7 @@ export interface Author {
 export interface TrackedWrite<R> extends Pick<ForeignWrite, "verb" | "ref"> {
   readonly caches: readonly Informer[];
   readonly author: Author;
-  readonly env: ProcessWrites["env"];
+  readonly env: Env;
   readonly signal?: AbortSignal | undefined;
   /** Calls `attempted` each time that the request leaves the process. */
   send(attempted: () => void): Promise<R>;
@@ -89,13 +88,22 @@ function isRejection(error: unknown): boolean {
   return error instanceof ApiError && error.status >= 400 && error.status < 500;
 }
 
+interface Target extends Pick<ForeignWrite, "verb" | "resource"> {
+  readonly ref: { readonly namespace?: string | undefined; readonly name?: string | undefined } | undefined;
+}
+
+interface ProcessCaches {
+  readonly env: Env;
+  cachesOf(resource: Resource): readonly { readonly cache: Informer }[];
+}
+
 /** Tracks the writes of one author through the library's client. */
 export class TrackedWriter implements Writer {
   readonly #client: Writer;
-  readonly #process: ProcessWrites;
+  readonly #process: ProcessCaches;
   readonly #author: Author;
 
-  constructor(client: Writer, process: ProcessWrites, author: Author) {
+  constructor(client: Writer, process: ProcessCaches, author: Author) {
     this.#client = client;
     this.#process = process;
     this.#author = author;
@@ -103,11 +111,11 @@ export class TrackedWriter implements Writer {
 
   create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>> {
     const send = (tracked?: WriteOptions): Promise<Live<T>> => this.#client.create(resource, draft, tracked);
-    if (!resource?.subresource) return this.#track("create", resource, draft?.metadata, options, send);
+    if (!resource?.subresource) return this.#track({ verb: "create", resource, ref: draft?.metadata }, options, send);
     const { deleteOptions } = draft ?? {};
     const isDryRun = isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All";
     if (resource.subresource.name !== "eviction" || isDryRun) return send(options);
-    return this.#track("delete", resource, draft?.metadata, options, send, () => ({ type: "evicted" }));
+    return this.#track({ verb: "delete", resource, ref: draft?.metadata }, options, send, () => ({ type: "evicted" }));
   }
 
   update<T extends KubeObject>(
@@ -115,7 +123,7 @@ export class TrackedWriter implements Writer {
     object: Live<T>,
     options?: WriteOptions & { subresource?: "status" },
   ): Promise<Live<T>> {
-    return this.#track("update", resource, object?.metadata, options, (tracked) =>
+    return this.#track({ verb: "update", resource, ref: object?.metadata }, options, (tracked) =>
       this.#client.update(resource, object, tracked),
     );
   }
@@ -126,7 +134,9 @@ export class TrackedWriter implements Writer {
     patch: Patch,
     options?: PatchOptions,
   ): Promise<Live<T>> {
-    return this.#track("patch", resource, ref, options, (tracked) => this.#client.patch(resource, ref, patch, tracked));
+    return this.#track({ verb: "patch", resource, ref }, options, (tracked) =>
+      this.#client.patch(resource, ref, patch, tracked),
+    );
   }
 
   delete<T extends KubeObject>(
@@ -137,9 +147,7 @@ export class TrackedWriter implements Writer {
     let removed: Partial<RemovedObject> = {};
     const onRemoved = (object: RemovedObject): void => void (removed = object);
     return this.#track(
-      "delete",
-      resource,
-      ref,
+      { verb: "delete", resource, ref },
       options,
       (tracked) => this.#client.delete(resource, ref, { ...tracked, onRemoved }),
       (object) => (object ? { type: "stored", resource, object } : { type: "removed", removed }),
@@ -148,9 +156,7 @@ export class TrackedWriter implements Writer {
 
   deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
     return this.#track(
-      "deletecollection",
-      resource,
-      { namespace: options?.namespace },
+      { verb: "deletecollection", resource, ref: { namespace: options?.namespace } },
       options,
       (tracked) => this.#client.deleteCollection(resource, tracked as DeleteCollectionOptions),
       (deleted) => ({ type: "collection", deleted }),
@@ -158,9 +164,7 @@ export class TrackedWriter implements Writer {
   }
 
   #track<R, W extends WriteOptions>(
-    verb: ForeignWrite["verb"],
-    resource: Resource,
-    ref: { readonly namespace?: string | undefined; readonly name?: string | undefined } | undefined,
+    { verb, resource, ref }: Target,
     options: W | undefined,
     send: (options: W | undefined) => Promise<R>,
     outcomeOf: (response: R) => WriteOutcome = (response) => storedOutcome(resource, response as KubeObject),

@@ -99,6 +99,21 @@ class Replica {
   }
 }
 
+function disturb(cluster: EmbeddedCluster, replicas: readonly Replica[], { what, ms }: Step, nth: number): void {
+  const leader = replicas.find(({ isLeader }) => isLeader);
+  if (what === "stop") leader?.stop();
+  else if (what.startsWith("kill")) {
+    leader?.kill();
+    if (leader && what === "kill and delete lease") cluster.objects.delete(leases, LEASE);
+  } else if (what === "delay Jobs") for (const type of [jobs, pods]) cluster.faults.delay(type, ms);
+  else if (what === "delay API server") for (const server of cluster.replicas) server.lagMs = (ms * nth) % 2_500;
+  else if (what === "lose responses")
+    cluster.faults.loseAnswers({
+      match: { verb: ["create", "deletecollection"], resource: ms % 2 ? "jobs" : "pods" },
+      times: 1,
+    });
+}
+
 /** Returns the number of Jobs of each Run. */
 async function play(steps: readonly Step[]): Promise<number[]> {
   const clock = new VirtualClock();
@@ -108,26 +123,15 @@ async function play(steps: readonly Step[]): Promise<number[]> {
   const created: Run[] = [];
   /** The Runs whose pod was removed a second time. */
   const repeated: string[] = [];
-  for (const [nth, { what, ms, thenMs }] of steps.entries()) {
+  for (const [nth, step] of steps.entries()) {
     while (replicas.filter(({ isAlive }) => isAlive).length < 2) {
       replicas.push(new Replica(cluster, clock, replicas.length, repeated));
     }
     const metadata = { name: `run-${nth}`, namespace: "shop" };
     cluster.objects.create(pods, { metadata, spec: { containers: [{ name: "main", image: "main" }] } });
     created.push(cluster.objects.create(runs, { metadata, spec: { approved: true } }));
-    await cluster.settle({ advance: thenMs });
-    const leader = replicas.find(({ isLeader }) => isLeader);
-    if (what === "stop") leader?.stop();
-    else if (what.startsWith("kill")) {
-      leader?.kill();
-      if (leader && what === "kill and delete lease") cluster.objects.delete(leases, LEASE);
-    } else if (what === "delay Jobs") for (const type of [jobs, pods]) cluster.faults.delay(type, ms);
-    else if (what === "delay API server") for (const server of cluster.replicas) server.lagMs = (ms * nth) % 2_500;
-    else if (what === "lose responses")
-      cluster.faults.loseAnswers({
-        match: { verb: ["create", "deletecollection"], resource: ms % 2 ? "jobs" : "pods" },
-        times: 1,
-      });
+    await cluster.settle({ advance: step.thenMs });
+    disturb(cluster, replicas, step, nth);
   }
   for (const type of [jobs, pods]) cluster.faults.delay(type, 0);
   for (const server of cluster.replicas) server.lagMs = 0;

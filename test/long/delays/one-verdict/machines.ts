@@ -44,6 +44,8 @@ const controller = new Controller("machine", {
   for: { resource: machines, scope },
   owns: [{ resource: resources.jobs, scope: scope.labelSelector ? { labelSelector: scope.labelSelector } : {} }],
   intervals: [DriftCheck, ActiveJobRequeue],
+  // The scene needs waits that are as long as the lag.
+  waitForCache: true,
   async reconcile(context) {
     const { object, write, now, requeue } = context;
     const { metadata, spec, status } = object;

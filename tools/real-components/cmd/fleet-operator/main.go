@@ -34,7 +34,8 @@ func main() {
 	must(err)
 	defer provider.Shutdown(context.Background())
 
-	mgr, err := stalewatch.NewManager(name, ctrl.GetConfigOrDie(), ctrl.Options{
+	// Its scenes need waits that are as long as the lag.
+	mgr, err := stalewatch.Settings{WaitForCache: true}.NewManager(name, ctrl.GetConfigOrDie(), ctrl.Options{
 		Cache:   cache.Options{SyncPeriod: new(2 * time.Minute), DefaultNamespaces: map[string]cache.Config{name: {}}},
 		Client:  client.Options{Cache: &client.CacheOptions{Unstructured: true}},
 		Metrics: server.Options{BindAddress: *address},
