@@ -270,6 +270,7 @@ async function adviceFor(jobsLateMs: number, flags = ""): Promise<{ code: number
     for: resources.configMaps,
     owns: [resources.jobs],
     intervals: [Poll],
+    waitForCache: true,
     async reconcile({ object, cached, write, requeue, now }) {
       await sleep(clock, 20);
       const name = `${object.metadata.name}-${Math.floor(now() / 10_000)}`;

@@ -27,6 +27,7 @@ async function start(lagMs: number, options: Partial<ManagerOptions> = {}): Prom
     for: resources.configMaps,
     owns: [resources.jobs],
     intervals: [Poll],
+    waitForCache: true,
     async reconcile({ object, cached, write, requeue }) {
       if (cached(resources.jobs).ownedBy(object).length > 0) return requeue.after(Poll);
       for (const replica of cluster.replicas) replica.lagMs = lagMs;
