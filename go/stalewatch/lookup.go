@@ -209,7 +209,7 @@ func (i *informer) payForList(objects int) {
 
 // finishBatch calls apply for each write under the mutex, and then checks whether they have arrived.
 func (i *informer) finishBatch(done batch, apply func(*ownWrite)) {
-	var callbacks []func()
+	callbacks := make([]func(), 0, len(done.rows))
 	i.mu.Lock()
 	for _, row := range done.rows {
 		row.lookup.plannedAt = time.Time{}

@@ -14,8 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// flight belongs to a request whose response is still to come. The watch can be faster: if someone deletes the object right away,
-// the store lacks it before and after, and the response would bring it back. So a flight collects what it has missed.
+// flight belongs to a request whose response is still to come. The watch can be faster: if someone deletes the object
+// right away, the store lacks it before and after, and the response would bring it back. So a flight collects what it
+// has missed.
 type flight struct {
 	// key is empty for a create, whose name may be generated.
 	key string

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -77,7 +78,7 @@ func (c listClient) list(
 	defer cancel()
 	options.LabelSelector = of.labels.String()
 	options.FieldSelector = of.fields.String()
-	accepted := "application/json"
+	accepted := runtime.ContentTypeJSON
 	if onlyMetadata {
 		accepted = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + accepted
 	}

@@ -7,7 +7,7 @@ import type { DeepReadonly, KubeObject, RemovedObject, Resource } from "../kube/
 
 export type Metadata = DeepReadonly<KubeObject>["metadata"];
 
-export type WriteState = "sent" | "unknown" | "answered" | "shown" | "seen";
+type WriteState = "sent" | "unknown" | "answered" | "shown" | "seen";
 
 /** What a cache must contain to have a write. */
 export interface Arrival {
