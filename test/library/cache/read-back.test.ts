@@ -90,6 +90,17 @@ describe("the lists for late writes", () => {
     expect([names.length, scene.lists.length]).toEqual([count - 2, requests]);
   });
 
+  it("aren't shared between namespaces", async () => {
+    await using scene = await startWithPods(1, 0);
+    const metadata = { namespace: "default", name: "held" };
+    scene.cluster.objects.create(pods, { metadata: { ...metadata, finalizers: ["a.io/b"] }, spec: { containers } });
+    await scene.advance(1);
+    scene.faults.delay(pods, FROZEN);
+    const evictHeld = () => scene.write.create(subresourceOf(pods, "eviction"), { metadata });
+    const { names } = await scene.time(() => Promise.all([scene.evict("p0"), evictHeld()]));
+    expect([names, scene.lists.length]).toEqual([["held"], 2]);
+  });
+
   it("wait only once for the watch, and keep to 20 a second after a burst", async () => {
     await using scene = await startWithPods(60, FROZEN);
     const result = await scene.time(async () => {
