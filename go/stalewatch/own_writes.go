@@ -18,6 +18,7 @@ import (
 // beginWrite is for just before the request. Call endFlight after it.
 func (i *informer) beginWrite(written target) *ownWrite {
 	sent := &ownWrite{informer: i, flight: i.beginFlight(written)}
+	sent.progress.Store(int32(writeSent))
 	if written.name != "" {
 		sent.before = i.get(written.key())
 	}
