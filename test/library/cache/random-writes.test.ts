@@ -16,9 +16,11 @@ const CHANGES = {
 
 const write = fc.record({
   type: fc.constantFrom("own", "own", "other"),
-  verb: fc.constantFrom("create", "create", "delete", "delete", "light", "darken", "hold", "release"),
+  verb: fc.constantFrom("create", "create", "delete", "delete", "deleteAll", "light", "darken", "hold", "release"),
   name: fc.constantFrom(...NAMES),
   responseMs: fc.constantFrom(0, 0, 700),
+  listMs: fc.constantFrom(0, 300),
+  isLost: fc.constantFrom(false, false, false, false, true),
 });
 const disturbance = fc.oneof(
   fc.record({ type: fc.constant("delay"), ms: fc.constantFrom(0, 300, 1_500, 30_000) }),
@@ -36,6 +38,12 @@ const histories = fc.record({
 });
 
 type Value<A> = A extends fc.Arbitrary<infer V> ? V : never;
+type Verb = Value<typeof write>["verb"];
+
+const draftOf = (name: string) => ({
+  metadata: { namespace: "shop", name, labels: { lit: "yes" } },
+  spec: { approved: true },
+});
 
 /** Every state that one name has had, and the oldest that a read may still return. */
 class Timeline {
@@ -81,37 +89,45 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
   const failures: unknown[] = [];
   scene.cache.addHandler(() => void Promise.try(check).catch((error: unknown) => failures.push(error)));
 
-  async function send({ type, verb, name, responseMs }: Value<typeof write>): Promise<void> {
+  function writeAsOther(verb: Verb, name: string): void {
+    const ref = { namespace: "shop", name };
+    const metadata = cluster.objects.get(runs, ref)?.metadata;
+    if (verb === "create") return void (metadata ?? cluster.objects.create<Run>(runs, draftOf(name)));
+    if (!metadata || (verb === "hold" && metadata.deletionTimestamp)) return;
+    if (verb === "delete" || verb === "deleteAll") cluster.objects.delete(runs, ref);
+    else cluster.objects.patch(runs, ref, CHANGES[verb]);
+  }
+
+  function writeAsOwn(verb: Verb, name: string): Promise<unknown> {
+    const ref = { namespace: "shop", name };
+    if (verb === "create") return scene.write.create(runs, draftOf(name));
+    if (verb === "delete") return scene.write.delete(runs, ref);
+    if (verb !== "deleteAll") return scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
+    return scene.write.deleteCollection(runs, { namespace: "shop", fieldSelector: `metadata.name=${name}` });
+  }
+
+  async function send({ type, verb, name, responseMs, listMs, isLost }: Value<typeof write>): Promise<void> {
     const ref = { namespace: "shop", name };
     const timeline = timelines.get(name) as Timeline;
     const uid = cluster.objects.get(runs, ref)?.metadata.uid;
-    const draft = { metadata: { ...ref, labels: { lit: "yes" } }, spec: { approved: true } };
-    if (type === "other") {
-      if (verb === "create") return void (uid ?? cluster.objects.create<Run>(runs, draft));
-      if (!uid || (verb === "hold" && cluster.objects.get(runs, ref)?.metadata.deletionTimestamp)) return;
-      return void (verb === "delete"
-        ? cluster.objects.delete(runs, ref)
-        : cluster.objects.patch(runs, ref, CHANGES[verb]));
-    }
+    if (type === "other") return writeAsOther(verb, name);
     // The response to a delete has no version. If we never saw that object, we can't tell its predecessors from its successors.
     const isBlind = verb === "delete" && reads.get(ref)?.metadata.uid !== uid;
-    scene.network.responseMs = ({ method }) => (method === "GET" ? 0 : responseMs);
-    const sent =
-      verb === "create"
-        ? scene.write.create(runs, draft)
-        : verb === "delete"
-          ? scene.write.delete(runs, ref)
-          : scene.write.patch(runs, ref, { type: "merge", body: CHANGES[verb] });
+    scene.network.responseMs = ({ method }) => (method === "GET" ? listMs : responseMs);
+    const loss = isLost ? faults.loseAnswers({ match: { verb: ["create", "deletecollection"] }, times: 1 }) : undefined;
+    const sent = writeAsOwn(verb, name);
     const succeeded = sent.then(
       () => true,
       (error: unknown) => (error instanceof ApiError ? false : Promise.reject(error as Error)),
     );
     await scene.advance(0);
+    loss?.stop();
     const index = timeline.states.length - 1;
     const hasRemoved = uid !== undefined && !cluster.objects.get(runs, ref);
     void succeeded.then((isDone) => {
-      if (isDone && hasRemoved) timeline.removedUids.add(uid);
-      if (isDone && !(isBlind && hasRemoved)) timeline.completed(index);
+      if (isDone && hasRemoved && verb === "delete") timeline.removedUids.add(uid);
+      // A collection that was empty has changed nothing.
+      if (isDone && !(isBlind && hasRemoved) && (uid || verb !== "deleteAll")) timeline.completed(index);
     });
   }
 
@@ -139,7 +155,8 @@ async function play({ isSelected, delayMs, steps }: Value<typeof histories>): Pr
   expect(failures).toEqual([]);
   const expected = cluster.objects.list(runs).filter((run) => !isSelected || isLit(run));
   expect(reads.list().map(stateOf).toSorted()).toEqual(expected.map(stateOf).toSorted());
-  expect(scene.cache.pendingWrites.isEmpty).toBe(true);
+  const { pendingWrites } = scene.cache;
+  expect([pendingWrites.results.isEmpty, pendingWrites.oldest]).toEqual([true, undefined]);
 }
 
 test("a read misses no completed write, never goes back in time, and shows only states that existed", async () => {
