@@ -102,6 +102,10 @@ func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
 	o.hold()
 	o.must(o.createChild(context.Background()))
 	followed := o.informer()
+	// A relist would bring the write before we look at the metrics.
+	followed.progress.mu.Lock()
+	followed.progress.relistedAt = time.Now()
+	followed.progress.mu.Unlock()
 	o.eventually("the write is overdue", func() bool {
 		followed.mu.Lock()
 		defer followed.mu.Unlock()
