@@ -45,7 +45,6 @@ export class StateFile {
 
   /** Saves changes until the signal aborts, and once more then. */
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    if (this.#isBlocked) this.report.failed("an unreadable file is in the way");
     do await this.#save();
     while (await pauseUntilTick(this.#clock, SAVE_EVERY_MS, signal));
     await this.#save();
@@ -77,7 +76,10 @@ export class StateFile {
   }
 
   async #save(): Promise<void> {
-    if (this.#isBlocked) return;
+    if (this.#isBlocked) {
+      this.report.failed("an unreadable file is in the way");
+      return;
+    }
     const path = join(this.#dir, FILE);
     const { state, dropped } = this.#states.current();
     const text = encodeState(state);

@@ -30,7 +30,7 @@ function renderSkips(page: Page<ManagerState>): Content {
     .toSorted((a, b) => b.skip.waitSeconds - a.skip.waitSeconds || b.skip.count - a.skip.count)
     .map(({ controller, skip }) => row(controller, skip));
   const unchecked = uncheckedText(ownControllers);
-  const note = "A reconcile waits until the caches contain its own last writes";
+  const note = "A reconcile waits for its own last writes to reach the caches";
   return section(
     page,
     { id: "skips", title: "Skipped reconciles", note, empty: `None since startup. ${unchecked}` },
