@@ -46,15 +46,17 @@ ports:
 
 monitoring:
   # Creates the ServiceMonitor, the alert rules and the dashboards. Requires the CRDs of Prometheus Operator.
-  # With auto, a first `helm install` in mode cluster does so if it finds them, and upgrades keep that choice. `helm template` and Argo CD need true.
+  # With auto, a first `helm install` in mode cluster does so if it finds them, and upgrades keep that choice. A receiver turns it on too.
+  # Without one, `helm template` and Argo CD need true.
   enabled: auto
   # Labels that the serviceMonitorSelector and the ruleSelector of your Prometheus require. If you set any, the chart adds none that it has looked up.
   labels: {}
   # The scrape interval, such as 30s. The rules need 15s to 2m. If empty, your Prometheus's own interval applies.
   interval: ""
-  # Creates a PodMonitor instead of the ServiceMonitor. It needs tokenSecret, unless the metrics need no token.
+  # Creates a PodMonitor instead of the ServiceMonitor.
   podMonitor: false
-  # Name of a Secret in this namespace, whose key `token` the collector sends instead of its own token file. Stalewatch never reads it.
+  # Name of a Secret in this namespace, whose key `token` the collector sends. If empty, the chart creates one, for a service account
+  # that may only read /metrics. Stalewatch never reads it.
   tokenSecret: ""
   # Disable these in all but one release per cluster.
   rules: true
@@ -86,12 +88,12 @@ dashboards:
   annotations: {}
 
 prometheus:
-  # Looks up the Prometheus and PrometheusAgent objects, adds the labels that they require, and lets those that then select the monitor
-  # read /metrics. Not in mode namespace. Disable it if you may not list them, as in a dry run with fewer permissions.
+  # Looks up the Prometheus and PrometheusAgent objects, and adds the labels that they require.
+  # Not in mode namespace. Disable it if you may not list them, as in a dry run with fewer permissions.
   lookup: true
   # If set, the NetworkPolicy allows scrapes only from this namespace, and the chart looks only there.
   namespace: ""
-  # If set, this service account in that namespace gets the permission to read /metrics, and no other does.
+  # If set, this service account in that namespace may read /metrics. The chart's own monitor doesn't need it.
   serviceAccount: ""
 
 serviceAccount:

@@ -39,7 +39,12 @@ export const chartFiles: Readonly<Record<string, () => string>> = {
   [`${CHART}/templates/generated/_test-alert.tpl`]: testAlertTemplate,
   "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
   "deploy/servicemonitor.yaml": () =>
-    HEADER + render("--set=monitoring.enabled=true,prometheus.lookup=false", "--show-only=templates/monitor.yaml"),
+    HEADER +
+    render(
+      "--set=monitoring.enabled=true,prometheus.lookup=false",
+      "--show-only=templates/scraper.yaml",
+      "--show-only=templates/monitor.yaml",
+    ),
 };
 
 function render(...args: readonly string[]): string {

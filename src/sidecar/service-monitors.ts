@@ -252,7 +252,7 @@ function* neededChanges(
     yield `label namespace ${object.metadata.namespace} to match ${formatSelector(namespaceSelector)}`;
   }
   if (spec?.arbitraryFSAccessThroughSMs?.deny && object.spec?.endpoints?.some((each) => each.bearerTokenFile)) {
-    yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies (monitoring.tokenSecret in the chart)";
+    yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies, and send a token from a Secret";
   }
 }
 

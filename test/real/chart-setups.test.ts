@@ -96,7 +96,7 @@ describeReal("the chart", [...clusterTools, "helm", "kubectl"], () => {
     const args = ["doctor", "--metrics-secure", `--kubeconfig=${await shop.kubeconfigOf("stalewatch")}`];
     const before = await stalewatch(...args);
     expect(before.code).toBe(1);
-    expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels.*tokenSecret/);
+    expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels/);
     expect(before.stdout).toMatch(/FAIL +rules .* to match release=stack \(monitoring.labels/);
     const values = "--set=monitoring.podMonitor=true,monitoring.tokenSecret=scraper";
     await shop.helm("upgrade", "stalewatch", CHART, "--reuse-values", values);

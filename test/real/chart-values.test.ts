@@ -158,7 +158,6 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["{controllers: [{resource: a}], files: {controllers.yaml: b}}", "give your entry of files another name"],
     ["image: {tag: 1.10}", "/image/tag': got number"],
     ["podLabels: {version: 1.10}", "/podLabels/version': got number"],
-    ["monitoring: {enabled: true, podMonitor: true}", "set monitoring.tokenSecret"],
     ["monitoring: {config: {cluster-lable: a}}", "'cluster-lable' not allowed"],
     ["monitoring: {config: {cluster-label: a-b}}", "/monitoring/config/cluster-label"],
     ["monitoring: {config: {status-url: example.com}}", "/monitoring/config/status-url"],
@@ -173,7 +172,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["mode: sidecar", "set serviceAccount.existing"],
     ["{mode: sidecar, serviceAccount: {existing: a}, persistence: {enabled: true}}", "would tie the pods"],
     ["monitoring: {testAlert: 1}", "set monitoring.enabled"],
-    ["monitoring: {receiver: {slackConfigs: []}}", "set monitoring.enabled"],
+    ["monitoring: {enabled: false, receiver: {slackConfigs: []}}", "set monitoring.enabled"],
     ["monitoring: {enabled: true, receiver: {webhookConfigs: [{url: 'https://example.com'}]}}", "put it into a Secret"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
   ])("reject %s", async (values, message) => {
@@ -189,6 +188,35 @@ describeReal("the templates of the chart", ["helm"], () => {
       { channel: "a", title, text: expect.stringContaining(".Annotations.summary") },
       { channel: "b", title, text: "own" },
     ]);
+  });
+
+  test.each([[[]], [["--is-upgrade"]]])("yield the rules for a receiver without a lookup, with %j", async (flags) => {
+    const objects = objectsOf(await template("-f", fileWith("monitoring: {receiver: {slackConfigs: [{}]}}"), ...flags));
+    expect(objects.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["PrometheusRule", "ServiceMonitor"]));
+  });
+
+  test.each([
+    ["podMonitor=false", "stalewatch-scraper", ["ClusterRoleBinding", "Secret", "ServiceAccount"]],
+    ["podMonitor=true", "stalewatch-scraper", ["ClusterRoleBinding", "Secret", "ServiceAccount"]],
+    ["tokenSecret=own", "own", []],
+  ])("with %s, send the token in the Secret %s", async (value, name, kinds) => {
+    const objects = objectsOf(await template(`--set=monitoring.enabled=true,monitoring.${value}`));
+    const { endpoints, podMetricsEndpoints } = objects.find(({ kind }) => kind.endsWith("Monitor"))?.["spec"] ?? {};
+    expect(endpoints ?? podMetricsEndpoints).toMatchObject([
+      { authorization: { credentials: { name, key: "token" } } },
+    ]);
+    const created = objects.filter(({ metadata }) => metadata.name === "stalewatch-scraper");
+    expect(created.map(({ kind }): string => kind).toSorted()).toEqual(kinds);
+  });
+
+  test("still let prometheus.serviceAccount read /metrics", async () => {
+    const objects = objectsOf(await template("--set=prometheus.namespace=a,prometheus.serviceAccount=b"));
+    expect(objects).toContainEqual(
+      expect.objectContaining({
+        roleRef: expect.objectContaining({ name: "stalewatch-metrics-reader" }),
+        subjects: [{ kind: "ServiceAccount", namespace: "a", name: "b" }],
+      }),
+    );
   });
 
   test("give PagerDuty the summary as its title", async () => {
@@ -224,7 +252,7 @@ describeReal("the templates of the chart", ["helm"], () => {
   test("say in an annotation what is left to do if they cannot look anything up", async () => {
     const [monitor] = objectsOf(await template("--set=monitoring.enabled=true", "-s", "templates/monitor.yaml"));
     expect(monitor?.metadata.annotations?.["stalewatch.dev/notes"]).toMatch(
-      /found no Prometheus.*set monitoring.labels.*prometheus.serviceAccount.*set monitoring.tokenSecret/s,
+      /found no Prometheus.*set monitoring.labels/s,
     );
   });
 

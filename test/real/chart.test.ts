@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { MIXIN_CONFIGS, ONLY_OF_RULES } from "./chart/mixin-configs.ts";
 import { ShopCluster } from "./chart/shop-cluster.ts";
-import { addPrometheus, installArguments, scrape, stackSpec } from "./chart/stack.ts";
+import { addPrometheus, installArguments, scrape, stackSpec, tokenIn } from "./chart/stack.ts";
 import { fileWith, ofKind, template } from "./chart/templates.ts";
 import { CHART, dashboardsOf, helm, kubectl, MONITORING, objectsOf, RBAC, valuesOf } from "./chart/tools.ts";
 import {
@@ -165,7 +165,8 @@ describeReal(
       expect(await selected("prometheusrules")).toHaveLength(1);
       const [monitor] = await selected("servicemonitors");
       const [endpoint] = (monitor as Json)["spec"].endpoints as [Json];
-      expect(endpoint["bearerTokenFile"]).toBe("/var/run/secrets/kubernetes.io/serviceaccount/token");
+      const { name } = endpoint["authorization"].credentials;
+      const token = await tokenIn(cluster, await cluster.raw.get(`/api/v1/namespaces/stalewatch/secrets/${name}`));
 
       const { data } = await cluster.raw.get("/api/v1/namespaces/stalewatch/configmaps/stalewatch");
       const own = await cluster.serviceAccountToken("stalewatch", "stalewatch", 3_600);
@@ -173,15 +174,14 @@ describeReal(
         kubeconfig: cluster.kubeconfig({ credentials: { token: own } }),
         args: [`--config=${fileWith(data["config.yaml"] as string)}`],
       });
-      const statusAs = async (account: string): Promise<number> =>
-        scrape(endpoint, sidecar.metricsAddress, await cluster.serviceAccountToken("monitoring", account, 3_600));
-      expect(await statusAs("stack-prometheus")).toBe(200);
-      expect(await statusAs("stack-grafana")).toBe(403);
+      expect(await scrape(endpoint, sidecar.metricsAddress, token)).toBe(200);
+      const ofPrometheus = await cluster.serviceAccountToken("monitoring", "stack-prometheus", 3_600);
+      expect(await scrape(endpoint, sidecar.metricsAddress, ofPrometheus)).toBe(403);
       const role = await cluster.raw.get(`${RBAC}/clusterroles/stalewatch-metrics-reader`);
       expect(role["rules"]).toEqual([{ nonResourceURLs: ["/metrics"], verbs: ["get"] }]);
     });
 
-    test("grants /metrics to each Prometheus that its labels can satisfy, and says what the others need", async () => {
+    test("gets the labels of each Prometheus that they can satisfy, and says what the others need", async () => {
       const expressions = [
         { key: "team", operator: "In", values: ["a", "b"] },
         { key: "scraped", operator: "Exists" },
@@ -204,12 +204,8 @@ describeReal(
         scraped: "true",
       });
       expect(ofKind(objects, "PrometheusRule")?.metadata.labels).toEqual({ ...own, role: "alerts" });
-      expect(ofKind(objects, "ClusterRoleBinding")).toMatchObject({
-        metadata: { name: "stalewatch-metrics-reader-prometheus" },
-        subjects: [{ name: "a-prometheus" }, { name: "agent" }],
-      });
       expect(notes).toMatch(/monitoring\/b does not select .* set monitoring.labels to match release=b/);
-      expect(notes).toMatch(/monitoring\/c does not select .* set monitoring.tokenSecret/);
+      expect(notes).toMatch(/monitoring\/c selects the ServiceMonitor/);
       expect(notes).toMatch(/monitoring\/d does not select .* label namespace shop to match a=b/);
       expect(notes).toMatch(
         /monitoring\/e does not select .* set its serviceMonitorNamespaceSelector and set its serviceMonitorSelector/,
@@ -218,7 +214,6 @@ describeReal(
 
       const explicit = await shop.dryRun("monitoring.labels.release=b");
       expect(ofKind(explicit.objects, "ServiceMonitor")?.metadata.labels).toEqual({ ...own, release: "b" });
-      expect(ofKind(explicit.objects, "ClusterRoleBinding")?.["subjects"]).toMatchObject([{ name: "b-prometheus" }]);
     });
 
     const NEEDED = '{apiGroups: ["example.com"], resources: ["backups"], verbs: [list, watch]}';

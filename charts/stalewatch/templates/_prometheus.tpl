@@ -3,19 +3,26 @@ servicemonitors, podmonitors, prometheusrules, alertmanagerconfigs
 {{- end }}
 
 {{/*
-"true" if the release uses Prometheus Operator, or else empty. With auto, the first installation decides, and an upgrade reads the
+"true" if the release uses Prometheus Operator, or else empty. With auto, a receiver implies it. Otherwise the first installation decides, and an upgrade reads the
 choice from its ClusterRole. Argo CD passes the cluster's kinds too, but can't read any role, not even view, which every cluster has.
 */}}
 {{- define "stalewatch.isMonitored" -}}
 {{- $choice := toString .Values.monitoring.enabled }}
 {{- $kinds := .Capabilities.APIVersions }}
 {{- $hasOperator := and ($kinds.Has "monitoring.coreos.com/v1/ServiceMonitor") ($kinds.Has "monitoring.coreos.com/v1/PrometheusRule") }}
-{{- if eq $choice "true" }}true
+{{- if or (eq $choice "true") (and (eq $choice "auto") .Values.monitoring.receiver) }}true
 {{- else if and (eq $choice "auto") (eq .Values.mode "cluster") $hasOperator }}
   {{- $role := lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (ternary "view" (include "stalewatch.name" .) .Release.IsInstall) }}
   {{- $isChosen := and $role .Release.IsInstall }}
   {{- range $role.rules }}{{ $isChosen = or $isChosen (eq (join ", " .resources) (include "stalewatch.monitoringTypes" $)) }}{{ end }}
   {{- if $isChosen }}true{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* The name of the service account and the Secret that the chart creates for scrapes. Empty if they need no token, or the user has one. */}}
+{{- define "stalewatch.scraper" -}}
+{{- if and (include "stalewatch.isMonitored" .) (include "stalewatch.secure" .) (not (include "stalewatch.text" .Values.monitoring.tokenSecret)) }}
+{{- include "stalewatch.name" . }}-scraper
 {{- end }}
 {{- end }}
 
@@ -48,7 +55,7 @@ labels. If a lookup is forbidden, Helm prints the name of this template.
       {{- $account := .spec.serviceAccountName | default "default" }}
       {{- $title := printf "%s %s/%s" $kind .metadata.namespace .metadata.name }}
       {{- if eq $account ($wanted.serviceAccount | default $account) }}
-        {{- $_ := set $byAge (print .metadata.creationTimestamp $title) (dict "kind" $kind "title" $title "account" $account "metadata" .metadata "spec" .spec) }}
+        {{- $_ := set $byAge (print .metadata.creationTimestamp $title) (dict "kind" $kind "title" $title "metadata" .metadata "spec" .spec) }}
       {{- end }}
     {{- end }}
   {{- end }}
@@ -59,43 +66,31 @@ labels. If a lookup is forbidden, Helm prints the name of this template.
 {{- end }}
 
 {{/*
-How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleLabels`, the service accounts of the `readers` of
-/metrics, and sentences about what was `found` and what is `left` to do.
+How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleLabels`, and sentences about what was `found` and
+what is `left` to do.
 */}}
 {{- define "stalewatch.monitoring" -}}
 {{- $values := .Values.monitoring }}
 {{- $kind := include "stalewatch.monitorKind" . }}
 {{- $secure := include "stalewatch.secure" . }}
 {{- $secret := include "stalewatch.text" $values.tokenSecret }}
-{{- $sendsFile := and $secure (not $secret) }}
-{{- $grants := and $secure (ne .Values.mode "namespace") (not .Values.prometheus.serviceAccount) }}
 {{- $labels := include "stalewatch.monitoringLabels" . | fromJson }}
 {{- $monitor := dict "field" (untitle $kind) "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $rules := dict "field" "rule" "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $whyNoLookup := include "stalewatch.whyNoLookup" . }}
 {{- $all := list }}
 {{- if not $whyNoLookup }}{{ $all = include "stalewatch.lookup, which prometheus.lookup=false skips" . | fromJsonArray }}{{ end }}
-{{- $readers := list }}
 {{- $found := list }}
 {{- $left := list }}
 {{- $others := list }}
 
 {{- range $all }}
-  {{- $changes := "" }}
-  {{- if and $sendsFile (dig "arbitraryFSAccessThroughSMs" "deny" false .spec) }}
-    {{- $changes = "set monitoring.tokenSecret, because it refuses token files" }}
-  {{- else }}
-    {{- $changes = include "stalewatch.select" (dict "root" $ "prometheus" . "object" $monitor) }}
-  {{- end }}
+  {{- $changes := include "stalewatch.select" (dict "root" $ "prometheus" . "object" $monitor) }}
   {{- if $changes }}
     {{- $others = append $others (printf "%s does not select the %s. If it should, %s." .title $kind $changes) }}
     {{- continue }}
   {{- end }}
   {{- $found = append $found (printf "%s selects the %s." .title $kind) }}
-  {{- if $grants }}
-    {{- $readers = append $readers (dict "kind" "ServiceAccount" "namespace" .metadata.namespace "name" .account) }}
-    {{- $found = append $found (printf "Its service account %s may now read /metrics." .account) }}
-  {{- end }}
   {{- $enforces := eq (.spec.enforcedNamespaceLabel | default "") "namespace" }}
   {{- if and (or .spec.overrideHonorLabels (and $enforces (not .spec.excludedFromEnforcement))) (eq (include "stalewatch.namespaceLabel" $) "namespace") }}
     {{- $left = append $left (printf "%s overwrites the namespace of each Job: set monitoring.config.namespace-label=exported_namespace, and run `stalewatch doctor`." .title) }}
@@ -124,15 +119,11 @@ How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleL
   {{- if not $values.labels }}
     {{- $left = append $left "If your Prometheus selects by labels, set monitoring.labels. kube-prometheus-stack needs release=NAME, with the name of its own release." }}
   {{- end }}
-  {{- if $grants }}
-    {{- $left = append $left "Unless your Prometheus may already read /metrics, set prometheus.namespace and prometheus.serviceAccount." }}
-  {{- end }}
-  {{- if $sendsFile }}
-    {{- $left = append $left "If your collector refuses token files, as Grafana Alloy does since 1.19, set monitoring.tokenSecret." }}
-  {{- end }}
 {{- end }}
 {{- if and $secure $secret }}
   {{- $left = append $left (printf "Check that the Secret %s/%s has the key token, with the token of a service account that may read /metrics." .Release.Namespace $secret) }}
+{{- else if and $secure (eq .Values.mode "namespace") }}
+  {{- $left = append $left (printf "Mode namespace can't grant get on /metrics. Have a cluster admin grant it to the service account %s/%s." .Release.Namespace (include "stalewatch.scraper" .)) }}
 {{- end }}
-{{- toJson (dict "monitorLabels" $monitor.labels "ruleLabels" $rules.labels "readers" (uniq $readers) "found" $found "left" $left) }}
+{{- toJson (dict "monitorLabels" $monitor.labels "ruleLabels" $rules.labels "found" $found "left" $left) }}
 {{- end }}

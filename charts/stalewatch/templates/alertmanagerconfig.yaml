@@ -1,5 +1,5 @@
 {{- with .Values.monitoring.receiver }}
-{{- if not (include "stalewatch.isMonitored" $) }}{{ fail "monitoring.receiver needs the rules: set monitoring.enabled" }}{{ end }}
+{{- if not (include "stalewatch.isMonitored" $) }}{{ fail "monitoring.receiver needs the rules: set monitoring.enabled=true, or remove the receiver" }}{{ end }}
 {{- range .webhookConfigs }}
 {{- if .url }}{{ fail "monitoring.receiver has a URL, which Helm and the cluster would show: put it into a Secret, and name that in urlSecret" }}{{ end }}
 {{- end }}

@@ -11,7 +11,6 @@
 {{- $lines := concat ($notes.found | default list) ($notes.left | default list) }}
 {{- $_ := set $metadata "annotations" (dict "stalewatch.dev/notes" (join "\n" $lines)) }}
 {{- end }}
-{{- $secret := include "stalewatch.text" .Values.monitoring.tokenSecret }}
 apiVersion: monitoring.coreos.com/v1
 kind: {{ include "stalewatch.monitorKind" . }}
 metadata:
@@ -45,16 +44,10 @@ spec:
       {{- end }}
       {{- if include "stalewatch.secure" . }}
       scheme: https
-      {{- if $secret }}
       authorization:
         credentials:
-          name: {{ quote $secret }}
+          name: {{ include "stalewatch.text" .Values.monitoring.tokenSecret | default (include "stalewatch.scraper" .) | quote }}
           key: token
-      {{- else if .Values.monitoring.podMonitor }}
-      {{- fail "a PodMonitor can send a token only from a Secret: set monitoring.tokenSecret" }}
-      {{- else }}
-      bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
-      {{- end }}
       tlsConfig:
         {{- .Values.monitoring.tlsConfig | default (dict "insecureSkipVerify" true) | toYaml | nindent 8 }}
       {{- end }}

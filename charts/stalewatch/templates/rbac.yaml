@@ -156,29 +156,19 @@ metadata:
 rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
-{{- $binding := $reader }}
-{{- $subjects := list }}
 {{- with include "stalewatch.text" .Values.prometheus.serviceAccount }}
-{{- $namespace := include "stalewatch.text" $.Values.prometheus.namespace | required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" }}
-{{- $subjects = list (dict "kind" "ServiceAccount" "name" . "namespace" $namespace) }}
-{{- else }}
-{{- if include "stalewatch.isMonitored" . }}
-{{- /* The user may have created a binding with the name of the role, which Helm would refuse to take over. */}}
-{{- $binding = merge (dict "name" (printf "%s-prometheus" $reader.name)) $metadata }}
-{{- $subjects = (include "stalewatch.monitoring" . | fromJson).readers }}
-{{- end }}
-{{- end }}
-{{- with $subjects }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  {{- toYaml $binding | nindent 2 }}
+  {{- toYaml $reader | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: {{ $reader.name }}
 subjects:
-  {{- toYaml . | nindent 2 }}
+  - kind: ServiceAccount
+    name: {{ quote . }}
+    namespace: {{ include "stalewatch.text" $.Values.prometheus.namespace | required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" | quote }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -7,6 +6,7 @@ import type { CacheView } from "../../../src/library/status/index.ts";
 import type { JobsReport } from "../../../src/jobs/index.ts";
 import { builtInProfiles } from "../../../src/cluster/profiles/index.ts";
 import type { DoctorResult } from "../../../src/cli/doctor/index.ts";
+import { tokenIn } from "../../real/chart/stack.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
 import {
   clusterTools,
@@ -22,7 +22,7 @@ import {
   stalewatch,
 } from "../../real/harness/index.ts";
 import { root, run } from "../../real/installed-package.ts";
-import { ACCOUNT_FOLDER, startPod } from "./image-installation/pod.ts";
+import { startPod } from "./image-installation/pod.ts";
 
 const ROLE = "/apis/rbac.authorization.k8s.io/v1/clusterroles/stalewatch";
 const SCRAPED = "--set=monitoring.enabled=true,prometheus.namespace=default,prometheus.serviceAccount=prometheus";
@@ -136,20 +136,10 @@ async function install(...args: string[]): Promise<void> {
 
 /** The commands in docs/deploy.md. */
 async function applyManifests(): Promise<void> {
-  const reader = "stalewatch-metrics-reader";
   await kubectl(cluster, "apply", "-f", "deploy/stalewatch.yaml", "-f", "deploy/servicemonitor.yaml");
-  await kubectl(
-    cluster,
-    "create",
-    "clusterrolebinding",
-    reader,
-    `--clusterrole=${reader}`,
-    "--serviceaccount=default:prometheus",
-  );
   onTestFinished(async () => {
     // The label spares the namespace, whose deletion would need a controller.
     await kubectl(cluster, "delete", "-f", "deploy", "-l", "app.kubernetes.io/name=stalewatch");
-    await kubectl(cluster, "delete", "clusterrolebinding", reader);
   });
 }
 
@@ -174,11 +164,12 @@ async function scrapeConfig(): Promise<object> {
   const { template } = (await installed("/apis/apps/v1", "deployments"))["spec"];
   expect(metadata.labels).toMatchObject(selector.matchLabels);
   expect(template.metadata.labels).toMatchObject(service.selector);
-  const { port, scheme = "http", honorLabels, bearerTokenFile, tlsConfig, ...untranslated } = endpoints[0];
+  const { port, scheme = "http", honorLabels, authorization, tlsConfig, ...untranslated } = endpoints[0];
   expect(untranslated).toEqual({});
   const { targetPort } = service.ports.find(({ name }: Json) => name === port);
   const { containerPort } = template.spec.containers[0].ports.find(({ name }: Json) => name === targetPort);
-  writeFileSync(join(cluster.directory, "token"), prometheusToken);
+  const secret = await cluster.raw.get(`/api/v1/namespaces/stalewatch/secrets/${authorization.credentials.name}`);
+  const token = await tokenIn(cluster, secret);
   return {
     job_name: metadata.name,
     // The default timeout of Prometheus. That of the harness is too short for the first scrape on a busy machine.
@@ -186,7 +177,7 @@ async function scrapeConfig(): Promise<object> {
     scrape_timeout: "10s",
     scheme,
     honor_labels: honorLabels,
-    bearer_token_file: bearerTokenFile?.replace(ACCOUNT_FOLDER, cluster.directory),
+    authorization: { credentials: token },
     tls_config: { insecure_skip_verify: tlsConfig?.insecureSkipVerify },
     static_configs: [{ targets: [`127.0.0.1:${containerPort}`] }],
   };

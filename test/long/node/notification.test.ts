@@ -133,6 +133,11 @@ async function patch(type: string, spec: object): Promise<void> {
   await monitoring.kubectl("patch", type, "stack", "--type=merge", "-p", JSON.stringify({ spec }));
 }
 
+async function setMetricsReader(url: string): Promise<void> {
+  const rules = [{ nonResourceURLs: [url], verbs: ["get"] }];
+  await kubectl(node(), "patch", "clusterrole", "stalewatch-metrics-reader", "-p", JSON.stringify({ rules }));
+}
+
 /** The kubelet takes over a minute to update the files of a running pod. */
 async function reload(pod: string): Promise<void> {
   await pause(5_000);
@@ -155,10 +160,9 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   ],
   [
     "the permission to scrape",
-    /^FAIL +scrape .*403.*prometheus.serviceAccount/m,
-    () =>
-      upgrade("--set=prometheus.namespace=monitoring,prometheus.serviceAccount=other,monitoring.labels.release=stack"),
-    () => upgrade("--set=prometheus.serviceAccount=stack-prometheus"),
+    /^FAIL +scrape .*403.*metrics-reader/m,
+    () => setMetricsReader("/other"),
+    () => setMetricsReader("/metrics"),
   ],
   [
     "the selector of rules",

@@ -54,3 +54,9 @@ export async function scrape(endpoint: Json, address: string, token: string): Pr
   await dispatcher.close();
   return statusCode;
 }
+
+/** Does the work of kube-controller-manager, which would put a token into this Secret. */
+export function tokenIn(cluster: ClusterAccess, { metadata }: Json): Promise<string> {
+  const account = metadata.annotations?.["kubernetes.io/service-account.name"] ?? "";
+  return cluster.serviceAccountToken(metadata.namespace ?? "", account, 3_600);
+}

@@ -15,7 +15,10 @@ export function isBeingPickedUp({ metadata }: DeepReadonly<KubeObject>, now: num
 }
 
 const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
-  [/status 40[13]/, "set prometheus.namespace and prometheus.serviceAccount in the chart to match this Prometheus"],
+  [
+    /status 40[13]/,
+    "unset monitoring.tokenSecret in the chart, or bind its service account to the chart's metrics-reader ClusterRole",
+  ],
   [
     /deadline|timeout/,
     "set prometheus.namespace in the chart to this Prometheus's namespace, because the NetworkPolicy blocks all others",

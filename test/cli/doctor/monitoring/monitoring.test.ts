@@ -348,8 +348,8 @@ describe("an operator", () => {
 
 describe("Prometheus", () => {
   it.each([
-    ["server returned HTTP status 401 Unauthorized", "prometheus.serviceAccount"],
-    ["server returned HTTP status 403 Forbidden", "prometheus.serviceAccount"],
+    ["server returned HTTP status 401 Unauthorized", "monitoring.tokenSecret"],
+    ["server returned HTTP status 403 Forbidden", "monitoring.tokenSecret"],
     ["context deadline exceeded", "NetworkPolicy"],
     ["dial tcp: i/o timeout", "NetworkPolicy"],
     ["x509: certificate signed by unknown authority", "monitoring.tlsConfig"],

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { kubectl } from "../../../real/chart/tools.ts";
 import { type ClusterAccess, Daemon, type Json } from "../../../real/harness/index.ts";
 
-export const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
+const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 const ENTRYPOINT = ["/usr/local/bin/node", "/app/bin/stalewatch.js"];
 
 /**
