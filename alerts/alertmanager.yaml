@@ -1,12 +1,18 @@
 # Generated from src/alerting: npm run generate. Changes made here are lost.
 # For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations.
 # The last 4 inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.
-# For Slack, add this to a receiver. Without the text, its messages would be empty.
+# For Slack or PagerDuty, add these to a receiver. Alertmanager's own messages don't say what is wrong.
 #   slack_configs:
 #     - api_url_file: /etc/alertmanager/slack-url
 #       send_resolved: true
-#       title: '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ or .CommonLabels.alertname "Stalewatch" }}{{ with .CommonLabels.namespace }} in {{ . }}{{ end }}'
-#       text: "{{ range $i, $alert := .Alerts }}{{ if lt $i 10 }}\n{{- if eq .Status \"resolved\" }}Resolved: {{ .Annotations.summary }}{{ else }}{{ .Annotations.summary }}\n{{ .Annotations.description }}{{ end }}\n\n{{ else if eq $i 10 }}Alertmanager shows the other alerts.{{ end }}{{ end }}"
+#       fallback: "{{ with index (or .Alerts.Firing .Alerts) 0 }}{{ if eq .Status \"resolved\" }}Resolved: {{ end }}{{ .Annotations.summary | reReplaceAll \"&\" \"&amp;\" | reReplaceAll \"<\" \"&lt;\" | reReplaceAll \">\" \"&gt;\" }}{{ end }}"
+#       title: "{{ \"\" }}"
+#       text: "{{ range $i, $_ := .Alerts.Firing }}{{ if lt $i 10 }}{{ .Annotations.summary | reReplaceAll \"&\" \"&amp;\" | reReplaceAll \"<\" \"&lt;\" | reReplaceAll \">\" \"&gt;\" }}\n{{ .Annotations.description | reReplaceAll \"&\" \"&amp;\" | reReplaceAll \"<\" \"&lt;\" | reReplaceAll \">\" \"&gt;\" }}\n\n{{ else if eq $i 10 }}Alertmanager shows the other firing alerts.\n{{ end }}{{ end }}{{ range $i, $_ := .Alerts.Resolved }}{{ if lt $i 10 }}Resolved: {{ .Annotations.summary | reReplaceAll \"&\" \"&amp;\" | reReplaceAll \"<\" \"&lt;\" | reReplaceAll \">\" \"&gt;\" }}\n\n{{ else if eq $i 10 }}Alertmanager shows the other resolved alerts.\n{{ end }}{{ end }}"
+#       footer: "{{ with index (or .Alerts.Firing .Alerts) 0 }}{{ .Labels.alertname }}{{ end }}"
+#       mrkdwn_in: ["pretext"]
+#   pagerduty_configs:
+#     - routing_key_file: /etc/alertmanager/pagerduty-key
+#       description: "{{ with index (or .Alerts.Firing .Alerts) 0 }}{{ .Annotations.summary }}{{ end }}"
 route:
   receiver: platform
   group_by:

@@ -134,12 +134,11 @@ groups:
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
             }}
           description: >-
-            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
-            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ if eq $value
-            2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica
-            that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're
-            crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a
-            replica recovers. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+            {{ if eq $value 2.0 }}No replica stays up.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape
+            holds the lease.{{ else }}Prometheus can't scrape any of its replicas.{{ end }} Until one recovers, changes
+            to its objects have no effect. Next: For the cause and the fix, run stalewatch controllers {{ reReplaceAll
+            ".*/" "" $labels.program_id }}. Or start with kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else
+            }}-A{{ end }}
       # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
       # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
       # It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the
@@ -172,10 +171,8 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
             end }} keeps restarting
           description: >-
-            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
-            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}It has
-            restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory
-            leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
+            It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a
+            memory leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
             $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
       # The workloads that want a pod and have none available, if kube-state-metrics is scraped.
       - record: workload:stalewatch_internal_without_pods:replicas
@@ -210,11 +207,9 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
             end }} has disappeared
           description: >-
-            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
-            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}Prometheus no
-            longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be
-            created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a
-            pod. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+            Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether
+            its pod can be created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it
+            still wants a pod. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -269,11 +264,9 @@ groups:
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
             $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working
           description: >-
-            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
-            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}{{ $value }}
-            objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Read
-            its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart
-            the process.
+            {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
+            changes. Next: For the cause and the fix, run stalewatch controllers {{ reReplaceAll ".*/" ""
+            $labels.program_id }}. If that finds nothing, save the log and restart the process.
       # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
       # the reconcile began.
       - alert: StalewatchWorkerHung
@@ -333,15 +326,16 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program }}{{
-            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue
-          description: >-
-            {{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if printf `sum by
-            (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
-            by (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
+            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ if printf `sum by (cluster,
+            namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum by
+            (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
             namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
-            (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
-            throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow
-            requests.{{ end }} Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.
+            (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}: its client's rate
+            limit is too low{{ end }}
+          description: >-
+            {{ $value }} objects are waiting. The workers can't catch up, so changes are late. Common causes are too few
+            workers, a short sync period, and slow or throttled requests. Next: Run stalewatch tune --prometheus URL,
+            port-forwarding if needed.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_done:sum15m
@@ -412,19 +406,12 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop
           description: >-
-            {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{ with printf `group by
-            (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` (or
-            $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if
-            lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and
-            more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each write adds
-            load on etcd and on every watcher. Next: {{ with $labels.controller }}Search its log for "write loop".{{
-            else }}{{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "") (or
-            $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
-            deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
-            "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar {{
-            .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-            $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
+            {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}This began {{ $value |
+            humanizeDuration }} ago.{{ end }} Each write adds load on etcd and on every watcher. Next: {{ with
+            $labels.controller }}Search its log for "write loop".{{ else }}{{ with $labels.sidecar }}kubectl -n {{
+            reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch controllers{{ if match
+            "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ with $labels.sidecar }}
+            --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}{{ end }}
   - name: stalewatch.watches
     rules:
       # The caches that the text of the next alert can name, with their latest reason. If these were labels of the
@@ -468,29 +455,26 @@ groups:
             instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
             $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
             "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of
-            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}
+            {{ . }}{{ end }}{{ $type := .Labels.resource }}{{ with .Labels.reason }}: {{ . }}. {{ if eq . "forbidden"
+            }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ else if eq . "unauthorized" }}It has
+            no valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq . "not_served"
+            }}The type is not served. Install the CRD, or serve this version again.{{ else if eq . "undecodable" }}It
+            cannot decode an object. Find the error in its log, and fix that object.{{ else if eq . "conversion"
+            }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq . "throttled" }}Its requests
+            get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq . "server_error" }}Its
+            requests fail. Find the error in its log, and check the API server.{{ else if eq . "unreachable" }}Its
+            requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq . "silent" }}Its
+            watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl
+            get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
+            instead.{{ else if eq . "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if eq .
+            "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq . "listing" }}Its
+            first list does not finish. Check the number of objects, its CPU and the API server.{{ end }}{{ end }}{{
+            else }}a stalled watch{{ end }}
           description: >-
             {{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value |
             humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller
-            sees changes minutes late, or never.{{ end }} Next: {{ $reason := "" }}{{ $type := "" }}{{ range printf
-            `topk(1, cache:stalewatch_internal_worst:rank and on (cluster, namespace, job, instance)
-            instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or $labels.cluster "")
-            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
-            .Labels.resource }}{{ end }}{{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to
-            its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token. Check that its
-            ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is not served.
-            Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot decode an
-            object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion" }}Objects cannot
-            be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status
-            429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its
-            requests fail. Find the error in its log, and check the API server.{{ else if eq $reason "unreachable" }}Its
-            requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its
-            watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl
-            get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
-            instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if
-            eq $reason "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq $reason
-            "listing" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ else
-            }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}
+            sees changes minutes late, or never.{{ end }} Next: Unless the summary names a fix, look for list or watch
+            errors in its log. If there are none, restart the process.
       # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging

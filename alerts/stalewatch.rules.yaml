@@ -264,18 +264,15 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
-            stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
-            check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query) (printf `time() *
-            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
-            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
-            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
-            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
-            is stuck: {{ $labels.check }}{{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `topk(1,
+            max_over_time(timestamp(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q,
+            owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
+            }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
+            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
+            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
+            }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"
@@ -299,18 +296,15 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
-            stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
-            check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query) (printf `time() *
-            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
-            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
-            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
-            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
-            has failed: {{ $labels.check }}{{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `topk(1,
+            max_over_time(timestamp(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q,
+            owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
+            }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
+            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
+            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
+            }}){{ end }} has failed: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"
@@ -333,18 +327,15 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with or (printf `time() *
-            stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q,
-            check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name (or
-            $labels.work_name "") $labels.check | query) (printf `time() *
-            last_over_time(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-            work_name=%q, check=%q}[150s])` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-            $labels.owner_name (or $labels.work_name "") $labels.check | query) }}{{ with . | first }}{{ with .Labels
-            }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
-            .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of
-            {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind }} {{ with
-            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}
-            is stuck: {{ $labels.check }}{{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ with printf `topk(1,
+            max_over_time(timestamp(stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q,
+            owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
+            }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
+            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
+            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
+            }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"
@@ -379,12 +370,10 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with or (printf
-            `time() * stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "")
-            $labels.cause (or $labels.namespace ".*") | query) (printf `time() *
-            last_over_time(stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q}[150s])` (or
-            $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query) }}{{ with sortByLabel "owner_name" .
-            | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{ .message
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf
+            `max_over_time(timestamp(stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q})[150s:30s])` (or
+            $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . |
+            first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .subject }}{{ end }}: {{ .message
             }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}Affected Jobs and CronJobs: {{ $value }}. They won't alert individually.{{ else
@@ -431,14 +420,14 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no
+            leader{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
+            check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?):
+            (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do
-            anything until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range
-            printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q,
-            caused_by="stale-lock"}))` (or $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a
-            leader: {{ .Value }}.{{ end }}{{ end }}{{ else }}This can't be checked right now, so the alert stays open.{{
-            end }} Next: kubectl -n {{ $labels.namespace }} get pods
+            anything until a replica acquires the lease.{{ else }}This can't be checked right now, so the alert stays
+            open.{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods
       # Fires if Jobs were stuck or had failed, or custom objects were failing, before Stalewatch was installed.
       # They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.
       - alert: StalewatchOldFindings
@@ -656,28 +645,47 @@ groups:
             can't be checked right now, so the alert stays open.{{ end }} Next: stalewatch doctor
   - name: stalewatch.answers
     rules:
+      # Where each sidecar runs, as in ops/stalewatch:8083, if it knows. That stays the same when its pod is
+      # replaced.
+      - record: job:stalewatch_internal_sidecar:info
+        expr: |-
+          topk by (cluster, namespace, job) (1,
+            label_join(label_join(
+              label_replace(
+                last_over_time(stalewatch_check_sidecar_info{sidecar_address=~"http://127.0.0.1:.+"}[1h]),
+                "sidecar", "$1", "sidecar_address", ".*:([0-9]+).*"),
+              "sidecar", ":", "sidecar_name", "sidecar"),
+              "sidecar", "/", "sidecar_namespace", "sidecar")
+            or -last_over_time(stalewatch_controller_finding_since_timestamp_seconds[5m])
+          ) ^ 0
       # Since when each controller has not answered, unless that is the effect of another finding.
       - record: controller:stalewatch_no_answer_since:min
         expr: |-
-          min by (cluster, program, program_id, controller, severity) (
-            stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
-            or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}[150s])
-              unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+          min by (cluster, program, program_id, controller, severity, sidecar) (
+            (
+              stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
+              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            )
+            * on (cluster, namespace, job) group_left (sidecar) job:stalewatch_internal_sidecar:info
           )
       # Since when the sidecar has seen a write loop in each program.
       - record: program:stalewatch_internal_looping_since:min
         expr: |-
-          min by (cluster, program, program_id) (
-            stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
-            or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
-              unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+          min by (cluster, program, program_id, sidecar) (
+            (
+              stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
+              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            )
+            * on (cluster, namespace, job) group_left (sidecar) job:stalewatch_internal_sidecar:info
           )
       # Fires if a controller has no leader or no ready pod, or isn't responding to waiting objects. There is one
       # alert per program, at the highest severity among its controllers.
       - alert: StalewatchControllerNotAnswering
         expr: |-
-          max by (cluster, program, program_id, severity) (
-            time() - min by (cluster, program, program_id, severity) (
+          max by (cluster, program, program_id, severity, sidecar) (
+            time() - min by (cluster, program, program_id, severity, sidecar) (
               controller:stalewatch_no_answer_since:min{severity="critical"}
               or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
             )
@@ -694,20 +702,21 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not doing its work"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with printf `time() * group by
+            (message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"} unless on
+            (controller, check) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, severity="info"})` (or
+            $labels.cluster "") (or $labels.program "") (or $labels.cluster "") | query }}{{ $count := len . }}{{ with
+            sortByLabel "message" . | first }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1" .Labels.message }}{{ if gt $count
+            1 }}, among other problems{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
+            else }} is not reconciling its objects{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ with printf `group by (controller, message)
-            (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` (or $labels.cluster "") (or
-            $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }},
-            {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{
-            end }}This has lasted for {{ $value | humanizeDuration }} or more.{{ else }}This can't be checked right now,
-            so the alert stays open.{{ end }} Next: {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q}
-            and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or
-            $labels.cluster "") (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{
-            .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch
-            controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar
-            {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-            $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
+            {{ if ne $value -2.0 }}Changes to the affected objects have no effect. This has lasted for {{ $value |
+            humanizeDuration }} or more.{{ else }}This can't be checked right now, so the alert stays open.{{ end }}
+            Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch
+            -- {{ end }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{
+            $labels.program }}{{ end }}{{ with $labels.sidecar }} --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" .
+            }}{{ end }}
   - name: stalewatch.objects
     rules:
       # Fires if custom objects have been failing for an hour, according to their status. There is one alert per
@@ -838,16 +847,16 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
-            }}
+            }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
+            check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?):
+            (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
-            program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
-            .Labels.message }}. {{ end }}{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD
-            --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else
-            }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{
-            end }} Changes to its objects have no effect until a replica recovers.{{ else }}This can't be checked right
-            now, so the alert stays open.{{ end }} Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else
-            }}-A{{ end }}
+            {{ if ne $value -2.0 }}{{ if eq $value 2.0 }}No replica stays up.{{ else if eq $value 1.0 }}No replica that
+            Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas.{{ end }} Until
+            one recovers, changes to its objects have no effect.{{ else }}This can't be checked right now, so the alert
+            stays open.{{ end }} Next: For the cause and the fix, run stalewatch controllers {{ reReplaceAll ".*/" ""
+            $labels.program_id }}. Or start with kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{
+            end }}
       # The start time of each operator process that restarted 5 to 15 minutes ago, unless the sidecar has just
       # lost the API server too. A burst of crashes counts once, because only its last start lasts for 5 minutes.
       # It's negated so that resets() can count the restarts, because in VictoriaMetrics changes() also counts the
@@ -878,12 +887,12 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} keeps restarting
+            end }} keeps restarting{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
+            program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}: {{
+            reReplaceAll "(.*?): (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
-            {{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})`
-            (or $labels.cluster "") (or $labels.program_id "") | query }}{{ .Labels.message }}. {{ end }}It has
-            restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory
-            leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
+            It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a
+            memory leak and a lost lease. To see why, run kubectl logs POD --previous. Next: kubectl get pods {{ with
             $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
       # The workloads that want a pod and have none available, if kube-state-metrics is scraped.
       - record: workload:stalewatch_internal_without_pods:replicas
@@ -923,12 +932,12 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} has disappeared
+            end }} has disappeared{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
+            check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?):
+            (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
-            program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
-            .Labels.message }}. {{ end }}Prometheus no longer finds it. It may have been removed or scaled to zero on
-            purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless
+            {{ if ne $value -2.0 }}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose.
+            If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless
             kube-state-metrics shows that it still wants a pod.{{ else }}This can't be checked right now, so the alert
             stays open.{{ end }} Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
@@ -989,14 +998,15 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range printf
+            `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})` (or
+            $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1"
+            .Labels.message }}{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q,
-            program_id=%q, check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}{{
-            .Labels.message }}. {{ end }}{{ $value }} objects are waiting, and no reconciles are finishing. The
-            controller isn't acting on any changes.{{ else }}This can't be checked right now, so the alert stays open.{{
-            end }} Next: Read its log. If it is crashing or can't start its workers, fix that error. Otherwise save the
-            log, and restart the process.
+            {{ if ne $value -2.0 }}{{ $value }} objects are waiting, and no reconciles are finishing. The controller
+            isn't acting on any changes.{{ else }}This can't be checked right now, so the alert stays open.{{ end }}
+            Next: For the cause and the fix, run stalewatch controllers {{ reReplaceAll ".*/" "" $labels.program_id }}.
+            If that finds nothing, save the log and restart the process.
       # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
       # the reconcile began.
       - alert: StalewatchWorkerHung
@@ -1068,16 +1078,16 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program }}{{
-            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue
+            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ if printf `sum by (cluster,
+            namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum by
+            (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
+            namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
+            (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}: its client's rate
+            limit is too low{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{
-            if printf `sum by (cluster, namespace, job, instance)
-            (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum by (cluster, namespace, job,
-            instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster, namespace, job, instance)
-            instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "") (or
-            $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its client's rate
-            limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}{{ else }}This
-            can't be checked right now, so the alert stays open.{{ end }} Next: Run stalewatch tune --prometheus URL,
+            {{ if ne $value -2.0 }}{{ $value }} objects are waiting. The workers can't catch up, so changes are late.
+            Common causes are too few workers, a short sync period, and slow or throttled requests.{{ else }}This can't
+            be checked right now, so the alert stays open.{{ end }} Next: Run stalewatch tune --prometheus URL,
             port-forwarding if needed.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
@@ -1134,7 +1144,9 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
             $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range printf `topk(1,
+            stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})` (or $labels.cluster "")
+            (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the
             affected objects have no effect until a retry succeeds.{{ else }}This can't be checked right now, so the
@@ -1146,7 +1158,7 @@ groups:
       # per controller (or per program, if the sidecar detected the loop).
       - alert: StalewatchWriteLoop
         expr: |-
-          max by (cluster, namespace, job, program, program_id, controller) (
+          max by (cluster, namespace, job, program, program_id, controller, sidecar) (
             max by (cluster, namespace, job, program, program_id, controller) (
               last_over_time(stalewatch_write_loop_objects[5m])
                 * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
@@ -1161,22 +1173,18 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write loop{{
+            range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="write-loop"})`
+            (or $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1"
+            .Labels.message }}{{ end }}
           description: >-
-            {{ if ne $value -2.0 }}{{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{
-            with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-            check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
-            sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
-            .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
-            humanizeDuration }} ago.{{ end }} Each write adds load on etcd and on every watcher.{{ else }}This can't be
-            checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.controller }}Search its log for
-            "write loop".{{ else }}{{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job,
-            instance) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or
-            $labels.cluster "") (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{
-            .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch
-            controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar
-            {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-            $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
+            {{ if ne $value -2.0 }}{{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else
+            }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each write adds load on etcd and on every
+            watcher.{{ else }}This can't be checked right now, so the alert stays open.{{ end }} Next: {{ with
+            $labels.controller }}Search its log for "write loop".{{ else }}{{ with $labels.sidecar }}kubectl -n {{
+            reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch controllers{{ if match
+            "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ with $labels.sidecar }}
+            --sidecar http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}{{ end }}
   - name: stalewatch.watches
     rules:
       # The caches that the text of the next alert can name, with their latest reason. If these were labels of the
@@ -1239,30 +1247,27 @@ groups:
             instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
             $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
             "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of
-            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}
+            {{ . }}{{ end }}{{ $type := .Labels.resource }}{{ with .Labels.reason }}: {{ . }}. {{ if eq . "forbidden"
+            }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ else if eq . "unauthorized" }}It has
+            no valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq . "not_served"
+            }}The type is not served. Install the CRD, or serve this version again.{{ else if eq . "undecodable" }}It
+            cannot decode an object. Find the error in its log, and fix that object.{{ else if eq . "conversion"
+            }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq . "throttled" }}Its requests
+            get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq . "server_error" }}Its
+            requests fail. Find the error in its log, and check the API server.{{ else if eq . "unreachable" }}Its
+            requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq . "silent" }}Its
+            watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl
+            get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
+            instead.{{ else if eq . "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if eq .
+            "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq . "listing" }}Its
+            first list does not finish. Check the number of objects, its CPU and the API server.{{ end }}{{ end }}{{
+            else }}a stalled watch{{ end }}
           description: >-
             {{ if ne $value -2.0 }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{
             $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The
             controller sees changes minutes late, or never.{{ end }}{{ else }}This can't be checked right now, so the
-            alert stays open.{{ end }} Next: {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1,
-            cache:stalewatch_internal_worst:rank and on (cluster, namespace, job, instance)
-            instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or $labels.cluster "")
-            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
-            .Labels.resource }}{{ end }}{{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to
-            its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token. Check that its
-            ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is not served.
-            Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot decode an
-            object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion" }}Objects cannot
-            be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status
-            429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its
-            requests fail. Find the error in its log, and check the API server.{{ else if eq $reason "unreachable" }}Its
-            requests get no response. Check the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its
-            watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl
-            get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server
-            instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if
-            eq $reason "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq $reason
-            "listing" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ else
-            }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}
+            alert stays open.{{ end }} Next: Unless the summary names a fix, look for list or watch errors in its log.
+            If there are none, restart the process.
       # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging

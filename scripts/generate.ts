@@ -31,7 +31,7 @@ const REASONS_OF_ALERT: Readonly<Record<string, typeof STALLED_REASONS>> = {
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...ruleFiles(),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
-  "charts/stalewatch/slack.yaml": () => yaml(slackMessage, ["The title and the text of a Slack message."]),
+  "charts/stalewatch/slack.yaml": () => yaml(slackMessage, ["The templates of a Slack message."]),
   "alerts/inhibitions.yaml": () => yaml(inhibitionsFile(), alertmanagerNotes.inhibitions),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/reference/all-alerts.md": allAlertsDoc,

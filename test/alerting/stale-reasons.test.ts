@@ -50,15 +50,17 @@ describe.skipIf(promtoolMissing)("the page for a stale cache", () => {
   });
 
   it.each(REASONS)("names the type, the reason %s and its first step", (reason) => {
-    const { summary, description = "" } = pageOf(reason);
+    const { summary = "" } = pageOf(reason);
     expect(summary).toContain(` of jobs: ${reason}`);
-    expect(description).toMatch(STEPS[reason] ?? expect.unreachable());
-    expect(description).not.toContain("stalewatch");
-    expect(/restart|replace the pod/i.test(description)).toBe(CURED_BY_RESTART.has(reason));
+    expect(summary).toMatch(STEPS[reason] ?? expect.unreachable());
+    expect(summary).not.toContain("stalewatch");
+    expect(/restart|replace the pod/i.test(summary)).toBe(CURED_BY_RESTART.has(reason));
   });
 
   it("says that a cache has never synced, with or without a reason", () => {
-    expect(pageOf("new")["summary"]).toBe("[new] operator in ops has never synced its cache of jobs: forbidden");
+    expect(pageOf("new")["summary"]).toMatch(
+      /^\[new\] operator in ops has never synced its cache of jobs: forbidden\. /,
+    );
     expect(pageOf("old")["summary"]).toBe("[old] operator in ops has never synced its cache of jobs");
   });
 });

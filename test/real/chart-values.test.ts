@@ -179,15 +179,13 @@ describeReal("the templates of the chart", ["helm"], () => {
     await expect(template("-f", fileWith(values))).rejects.toThrow(message);
   });
 
-  test("give a Slack receiver a title and a text, unless it has its own", async () => {
-    const values = "monitoring: {enabled: true, receiver: {slackConfigs: [{channel: a}, {channel: b, text: own}]}}";
-    const objects = objectsOf(await template("-f", fileWith(values)));
+  test("give a Slack receiver a text, a preview and resolutions, unless it has its own settings", async () => {
+    const own = { channel: "b", text: "own", sendResolved: false };
+    const values = { monitoring: { enabled: true, receiver: { slackConfigs: [{ channel: "a" }, own] } } };
+    const objects = objectsOf(await template("-f", fileWith(JSON.stringify(values))));
     const [onCall] = objects.find(({ kind }) => kind === "AlertmanagerConfig")?.["spec"].receivers ?? [];
-    const title = expect.stringContaining(".CommonLabels.alertname");
-    expect(onCall.slackConfigs).toEqual([
-      { channel: "a", title, text: expect.stringContaining(".Annotations.summary") },
-      { channel: "b", title, text: "own" },
-    ]);
+    const summary = expect.stringContaining(".Annotations.summary");
+    expect(onCall.slackConfigs).toMatchObject([{ text: summary, fallback: summary, sendResolved: true }, own]);
   });
 
   test.each([[[]], [["--is-upgrade"]]])("yield the rules for a receiver without a lookup, with %j", async (flags) => {

@@ -173,7 +173,7 @@ test("Slack, PagerDuty and e-mail get the Job, the cause and the next step", asy
     [...Object.values(bodies), mails].every(({ length }) => length >= alerts.length),
   );
 
-  const messages = bodies["/slack"]!.map(({ attachments: [{ title, text }] }) => `${title}\n${text}`).toSorted();
+  const messages = bodies["/slack"]!.map(({ attachments: [{ footer, text }] }) => `${footer}\n${text}`).toSorted();
   expect(messages).toHaveLength(10);
   await expect(messages.join("")).toMatchFileSnapshot("job-messages.txt");
   const details = JSON.stringify(bodies["/pagerduty"]!.map(({ payload }) => payload.custom_details));

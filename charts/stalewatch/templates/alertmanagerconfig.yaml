@@ -5,9 +5,13 @@
 {{- end }}
 {{- $receiver := deepCopy . }}
 {{- /* Alertmanager's own Slack message has no text. */}}
-{{- range $receiver.slackConfigs }}{{ $_ := merge . ($.Files.Get "slack.yaml" | fromYaml) }}{{ end }}
+{{- range $receiver.slackConfigs }}
+  {{- $_ := merge . ($.Files.Get "slack.yaml" | fromYaml) }}
+  {{- /* merge would replace false. */}}
+  {{- if not (hasKey . "sendResolved") }}{{ $_ := set . "sendResolved" true }}{{ end }}
+{{- end }}
 {{- /* PagerDuty's title would only have label values. */}}
-{{- range $receiver.pagerdutyConfigs }}{{ $_ := merge . (dict "description" "{{ (index .Alerts 0).Annotations.summary }}") }}{{ end }}
+{{- range $receiver.pagerdutyConfigs }}{{ $_ := merge . (dict "description" "{{ with index (or .Alerts.Firing .Alerts) 0 }}{{ .Annotations.summary }}{{ end }}") }}{{ end }}
 {{- $routing := include "stalewatch.routing" $ | fromJson }}
 {{- $spec := include "stalewatch.mixin" (dict "root" $ "name" "alertmanager") | fromJson }}
 {{- range $spec.receivers }}{{ if ne .name "nobody" }}{{ $_ := merge . $receiver }}{{ end }}{{ end }}

@@ -2,7 +2,7 @@ import type { MixinSettings } from "../settings.ts";
 import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
 import { type Matcher, alertNamed } from "./matchers.ts";
 import { RECEIVERS, rootRoute, type Route } from "./routes.ts";
-import { slackNote } from "./slack.ts";
+import { receiverNote } from "./slack.ts";
 
 interface AlertmanagerSettings extends MixinSettings {
   readonly ownerLabels?: readonly string[];
@@ -21,7 +21,7 @@ export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operat
   file: [
     `For Alertmanager 0.25 or newer. ${RECEIVERS_NOTE}`,
     `The last ${stackInhibitions.length} inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.`,
-    ...slackNote("slack_configs", "api_url_file: /etc/alertmanager/slack-url", "send_resolved"),
+    ...receiverNote("file"),
   ],
   inhibitions: [
     "Optional inhibit_rules for Alertmanager 0.25 or newer. They hide the warnings that another alert about the same program explains,",
@@ -33,7 +33,7 @@ export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operat
     "Create this object in the namespace of the Alertmanager, and set spec.alertmanagerConfigMatcherStrategy.type of the",
     "Alertmanager to OnNamespaceExceptForAlertmanagerNamespace. Otherwise it applies only to the alerts of one namespace.",
     "With kube-prometheus-stack, also replace its default inhibitions: see docs/alerts.md.",
-    ...slackNote("slackConfigs", "apiURL: {name: slack, key: url}", "sendResolved"),
+    ...receiverNote("operator"),
   ],
 };
 

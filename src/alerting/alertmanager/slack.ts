@@ -1,24 +1,48 @@
-// Alertmanager's own Slack message has a title of label values, and no text.
+// Alertmanager's own Slack message has a title and a preview made of label values, and no text. PagerDuty's title is the same.
 
-export const slackMessage: Readonly<Record<"title" | "text", string>> = {
-  title:
-    '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ or .CommonLabels.alertname "Stalewatch" }}' +
-    "{{ with .CommonLabels.namespace }} in {{ . }}{{ end }}",
-  text: `{{ range $i, $alert := .Alerts }}{{ if lt $i 10 }}
-{{- if eq .Status "resolved" }}Resolved: {{ .Annotations.summary }}{{ else }}{{ .Annotations.summary }}
-{{ .Annotations.description }}{{ end }}
+/** Slack reads these three characters as markup, so a log line with `<!channel>` would notify everyone. */
+const ESCAPE = 'reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;"';
 
-{{ else if eq $i 10 }}Alertmanager shows the other alerts.{{ end }}{{ end }}`,
+/** Returns a template for the first alert of a notification that is still firing, or else for the first one. */
+function firstAlert(text: string): string {
+  return `{{ with index (or .Alerts.Firing .Alerts) 0 }}${text}{{ end }}`;
+}
+
+function listOf(state: "Firing" | "Resolved", text: string): string {
+  const more = `{{ else if eq $i 10 }}Alertmanager shows the other ${state.toLowerCase()} alerts.\n`;
+  return `{{ range $i, $_ := .Alerts.${state} }}{{ if lt $i 10 }}${text}\n\n${more}{{ end }}{{ end }}`;
+}
+
+const SUMMARY = `{{ .Annotations.summary | ${ESCAPE} }}`;
+
+/** Has the keys of an AlertmanagerConfig. */
+export const slackMessage: Readonly<Record<string, string | readonly string[]>> = {
+  fallback: firstAlert(`{{ if eq .Status "resolved" }}Resolved: {{ end }}${SUMMARY}`),
+  // The message opens with a summary instead. An empty string would select the default title.
+  title: '{{ "" }}',
+  text:
+    listOf("Firing", `${SUMMARY}\n{{ .Annotations.description | ${ESCAPE} }}`) +
+    listOf("Resolved", `Resolved: ${SUMMARY}`),
+  footer: firstAlert("{{ .Labels.alertname }}"),
+  // Leaves out `text`, so that the asterisks and underscores in names stay as they are.
+  mrkdwnIn: ["pretext"],
 };
 
-/** Returns the lines of a comment with a Slack integration. A file and an AlertmanagerConfig spell its keys differently. */
-export function slackNote(list: string, address: string, sendResolved: string): readonly string[] {
+const PAGERDUTY_TITLE: string = firstAlert("{{ .Annotations.summary }}");
+
+/** Returns the lines of a comment with a Slack and a PagerDuty integration. A file and an AlertmanagerConfig spell their keys differently. */
+export function receiverNote(format: "file" | "operator"): readonly string[] {
+  const isFile = format === "file";
+  const keyOf = (key: string): string => (isFile ? key.replaceAll(/[A-Z]/g, "_$&").toLowerCase() : key);
   return [
-    "For Slack, add this to a receiver. Without the text, its messages would be empty.",
-    `  ${list}:`,
-    `    - ${address}`,
-    `      ${sendResolved}: true`,
-    `      title: '${slackMessage.title}'`,
-    `      text: ${JSON.stringify(slackMessage.text)}`,
+    "For Slack or PagerDuty, add these to a receiver. Alertmanager's own messages don't say what is wrong.",
+    `  ${keyOf("slackConfigs")}:`,
+    `    - ${isFile ? "api_url_file: /etc/alertmanager/slack-url" : "apiURL: {name: slack, key: url}"}`,
+    ...Object.entries({ sendResolved: true, ...slackMessage }).map(
+      ([key, value]) => `      ${keyOf(key)}: ${JSON.stringify(value)}`,
+    ),
+    `  ${keyOf("pagerdutyConfigs")}:`,
+    `    - ${isFile ? "routing_key_file: /etc/alertmanager/pagerduty-key" : "routingKey: {name: pagerduty, key: key}"}`,
+    `      description: ${JSON.stringify(PAGERDUTY_TITLE)}`,
   ];
 }

@@ -1,6 +1,6 @@
 import type { MixinSettings } from "../settings.ts";
-import type { AlertRule } from "./definition.ts";
-import { ifMeasured } from "./kept-alerts.ts";
+import type { AlertRule, Overrides } from "./definition.ts";
+import { ifMeasured, keptDuring } from "./kept-alerts.ts";
 
 /** The addresses to which alerts link, without a final slash. A link is absent if its address is. */
 export interface AlertLinks extends Pick<MixinSettings, "statusUrl"> {
@@ -17,9 +17,11 @@ const NOT_CHECKED = "This can't be checked right now, so the alert stays open.";
 export function annotationsOf(
   rule: AlertRule,
   { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
-  canBeKept: boolean,
+  overrides: Overrides,
 ): Readonly<Record<string, string>> {
   const { name, summary, description, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
+  const cause = overrides.controllerOnly ? "" : (rule.cause ?? "");
+  const canBeKept = keptDuring(rule, overrides).length > 0;
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
   });
@@ -31,7 +33,7 @@ export function annotationsOf(
   // Many receivers show only the summary and the description.
   const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
   return {
-    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${cause}`,
     description: `${canBeKept ? ifMeasured(description, NOT_CHECKED) : description} Next: ${next}${links}`,
     ...(status && { status_url: status }),
     ...(runbook && { runbook_url: runbook }),

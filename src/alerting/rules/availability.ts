@@ -6,7 +6,7 @@
 import { INSTANCE, JOB, LEADER, PROGRAM_INFO, WORKERS } from "../definitions.ts";
 import { OWN_STATE } from "../own-staleness.ts";
 import { CLUSTER_CUT_OFF } from "./api-server-faults.ts";
-import { KNOWN_CAUSE } from "./controller-findings.ts";
+import { DIAGNOSE, knownCause } from "./controller-findings.ts";
 import type { AlertRule, RuleGroup } from "./definition.ts";
 import { ABOUT_PROGRAM, NAMES, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
@@ -67,8 +67,9 @@ or 3 * ${OPERATORS} ^ 0`,
   when: "every replica of a program is down, in a crash loop, or not the leader",
   why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
   summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
-  description: `${KNOWN_CAUSE}{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs POD --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why.{{ end }} Changes to its objects have no effect until a replica recovers.`,
-  next: LIST_PODS,
+  cause: knownCause(),
+  description: `{{ if eq $value 2.0 }}No replica stays up.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas.{{ end }} Until one recovers, changes to its objects have no effect.`,
+  next: `${DIAGNOSE} Or start with ${LIST_PODS}`,
 };
 
 const controllerRestarting: AlertRule = {
@@ -96,7 +97,8 @@ unless on (cluster) max_over_time(stalewatch_api_server_unreachable_seconds[25m]
   when: "an operator's process has restarted as many times in 6 hours as the threshold, most recently within 2 hours",
   why: "It catches crashes that are too far apart for StalewatchControllerDown, and ends when the pod is replaced.",
   summary: `${PROGRAM_NAME} keeps restarting`,
-  description: `${KNOWN_CAUSE}It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory leak and a lost lease. To see why, run kubectl logs POD --previous.`,
+  cause: knownCause(),
+  description: `It has restarted {{ $value }} times in 6 hours, and each restart interrupts its work. Common causes are a memory leak and a lost lease. To see why, run kubectl logs POD --previous.`,
   next: LIST_PODS,
 };
 
@@ -131,7 +133,8 @@ label_join(label_join(
   when: "an operator's scrape targets have disappeared, unless the sidecar knows that it was scaled to zero or deleted",
   why: "A pod that can't be scheduled has no address, and so no target. An operator isn't gone while its workload, its name or its target is still there. The operator may have been removed on purpose, so the alert ends after an hour, unless kube-state-metrics shows that its workload still wants a pod.",
   summary: `${PROGRAM_NAME} has disappeared`,
-  description: `${KNOWN_CAUSE}Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a pod.`,
+  cause: knownCause(),
+  description: `Prometheus no longer finds it. It may have been removed or scaled to zero on purpose. If not, check whether its pod can be created and scheduled. This alert ends after an hour, unless kube-state-metrics shows that it still wants a pod.`,
   next: LIST_PODS,
 };
 

@@ -2,7 +2,7 @@ import { THROTTLED_SHARE } from "../../library/tuning/index.ts";
 import { INSTANCE, LEADER, queueAsController, RECONCILES, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
 import { API_SERVER_FAULT } from "./api-server-faults.ts";
-import { KNOWN_CAUSE } from "./controller-findings.ts";
+import { DIAGNOSE, knownCause } from "./controller-findings.ts";
 import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, SAME_CONTROLLER, withProgram } from "./identity.ts";
@@ -44,8 +44,9 @@ and on (${SAME_CONTROLLER}) ${IDLE}`,
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
   why: "By default, the alert fires 20 minutes after the last reconcile.",
   summary: `${NAME} has stopped working`,
-  description: `${KNOWN_CAUSE}{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.`,
-  next: "Read its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart the process.",
+  cause: knownCause(),
+  description: `{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.`,
+  next: `${DIAGNOSE} If that finds nothing, save the log and restart the process.`,
 };
 
 const workerHung: AlertRule = {
@@ -98,8 +99,8 @@ unless on (cluster, program, program_id, controller) ${IDLE}`,
   kept: { labels: CONTROLLER },
   when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
   why: "A queue that already holds most objects ignores their changes, so arrivals come in waves, and may drop to 60% of the rate of reconciles for up to 2 minutes. The second condition catches a long sync period, which only refills the queue in bursts.",
-  summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
-  description: `{{ $value }} objects are waiting. The workers can't catch up, so changes are late. {{ if ${lookUp(ofAlerted(THROTTLED))} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
+  summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue{{ if ${lookUp(ofAlerted(THROTTLED))} }}: its client's rate limit is too low{{ end }}`,
+  description: `{{ $value }} objects are waiting. The workers can't catch up, so changes are late. Common causes are too few workers, a short sync period, and slow or throttled requests.`,
   next: "Run stalewatch tune --prometheus URL, port-forwarding if needed.",
   dashboard: "sync-period",
 };
@@ -154,6 +155,7 @@ unless on (${SAME_CONTROLLER})
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or every reconcile is failing",
   why: "The share excludes conflicts that a retry resolves. If the program doesn't count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s apart, so the second condition looks back an extra 4 minutes.",
   summary: `${NAME} keeps failing`,
+  cause: knownCause(),
   description:
     "{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds.",
   next: "Find the error in its log.",

@@ -64,8 +64,10 @@ export interface AlertRule {
   readonly when: string;
   /** The second sentence of that comment: why the rule is as it is. */
   readonly why: string;
-  /** The problem in one line. A template, like `description` and `next`. Each `lookUp` in them costs a query. */
+  /** The subject and the cause in one line. A template, like `description` and `next`, but the only one that may have a `lookUp`. */
   readonly summary: string;
+  /** Continues the summary with what the sidecar knows. It's left out of the rules for users without one. */
+  readonly cause?: string;
   /** The effects of the problem. */
   readonly description: string;
   /** The next step. Defaults to the command that prints the runbook. */
@@ -107,13 +109,6 @@ export function lookUp(query: string): string {
     return OPTIONAL.has(label) ? `(or $labels.${label} "${isPattern ? ".*" : ""}")` : `$labels.${label}`;
   });
   return `printf \`${query}\` ${labels.join(" ")} | query`;
-}
-
-/** Returns a template that runs a command in the sidecar that exports `series`, or else the plain command, which reads the cluster. */
-export function askSidecar(command: string, series: string): string {
-  const sidecar = lookUp(`topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) ${series})`);
-  const exec = "kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch --";
-  return `{{ range ${sidecar} }}${exec} ${command} --sidecar {{ .Labels.sidecar_address }}{{ else }}${command}{{ end }}`;
 }
 
 /** Returns a template that lists up to eight results, sorted by a label. Without results, it omits `before` and `after`. */

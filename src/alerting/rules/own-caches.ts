@@ -66,13 +66,13 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
 }
 
 const CACHE_OF_ALERT: string = lookUp(`topk(1, ${ofAlerted(NAMED_CACHE)})`);
-const SET_VARIABLES: string = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
 
 const HOW_TO_TELL =
   " To find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.";
 
+/** These go into the summary, because the step depends on the reason, which only the summary looks up. */
 const STEPS: readonly string[] = STALLED_REASONS.map(
-  (reason) => `if eq $reason "${reason}" }}${adviceFor(reason)}${reason === "silent" ? HOW_TO_TELL : ""}`,
+  (reason) => `if eq . "${reason}" }}${adviceFor(reason)}${reason === "silent" ? HOW_TO_TELL : ""}`,
 );
 
 /** A stale API server doesn't explain a reason such as a missing permission, so that still pages. */
@@ -107,9 +107,9 @@ or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   kept: { labels: ABOUT_PROGRAM },
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
   why: "The library decides what is stalled. A failed scrape is only bridged once the stall has lasted 3 minutes, because a crashing process may show it just once. If the reason often clears on its own, as after an API server restart, the state must first last for several minutes, in a process that Prometheus already knew 4 minutes ago.",
-  summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
+  summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ $type := .Labels.resource }}{{ with .Labels.reason }}: {{ . }}. {{ ${STEPS.join("{{ else ")}{{ end }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
-  next: `${SET_VARIABLES}{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
+  next: "Unless the summary names a fix, look for list or watch errors in its log. If there are none, restart the process.",
 };
 
 const LAGGING_TYPES: string = `group by (resource) (${ofAlerted(`max_over_time(${LAGGING}[5m]) == 1`)})`;

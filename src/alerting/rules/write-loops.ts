@@ -1,5 +1,5 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
-import { findingMessages, LOOPING, SHOW_PROGRAM } from "./controller-findings.ts";
+import { knownCause, LOOPING, SHOW_PROGRAM } from "./controller-findings.ts";
 import type { Overrides, RuleGroup } from "./definition.ts";
 import { CONTROLLER, perProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
@@ -25,13 +25,14 @@ export const writeLoopRules: RuleGroup = {
       expr: loops(),
       exprWith: loops,
       for: "2m",
-      kept: { labels: CONTROLLER, needsSidecar: true, only: 'controller=""' },
+      kept: { labels: `${CONTROLLER}, sidecar`, needsSidecar: true, only: 'controller=""' },
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",
       summary: "An object managed by {{ $labels.program }} is in a write loop",
+      cause: knownCause("write-loop"),
       description: `${byWitness(
         "Controller {{ . }} keeps triggering itself.",
-        `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago.`,
+        "This began {{ $value | humanizeDuration }} ago.",
       )} Each write adds load on etcd and on every watcher.`,
       next: byWitness('Search its log for "write loop".', SHOW_PROGRAM),
       page: "show=controllers",

@@ -46,7 +46,7 @@ export const downCase: RuleCase = {
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops is down",
   description:
-    "Prometheus can't scrape any of its replicas. If they're crashing, kubectl logs POD --previous shows why. Changes to its objects have no effect until a replica recovers. Next: kubectl get pods -n ops",
+    "Prometheus can't scrape any of its replicas. Until one recovers, changes to its objects have no effect. Next: For the cause and the fix, run stalewatch controllers operator. Or start with kubectl get pods -n ops",
   silent: {
     "it runs without an election": RUNS,
     "a rollout replaces its only pod within 9 minutes": {

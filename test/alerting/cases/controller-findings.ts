@@ -103,9 +103,9 @@ export const controllerFindingCases: readonly RuleCase[] = [
     },
     minutes: [6, 40, 46],
     labels: { severity: "critical", program, program_id: idOf(program) },
-    summary: "kube-controller-manager is not doing its work",
+    summary: "kube-controller-manager: No response since 00:03:00 UTC",
     description:
-      "deployment: No response since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
+      "Changes to the affected objects have no effect. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },
@@ -160,13 +160,13 @@ export const controllerFindingCases: readonly RuleCase[] = [
     alert: "StalewatchWriteLoop",
     series: {
       finding: finding({ ...LOOP, ...WARNING }),
-      message: message(LOOP, "Widget shop/a is rewritten in a loop by operator"),
+      message: message({ ...LOOP, program_id: "ops/widget" }, "Widget shop/a is rewritten in a loop by operator"),
     },
     minutes: [7, 20, 26],
     labels: { ...WARNING, program: "widget", program_id: "ops/widget" },
-    summary: "An object managed by widget is in a write loop",
+    summary: "An object managed by widget is in a write loop: Widget shop/a is rewritten in a loop by operator",
     description:
-      "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write adds load on etcd and on every watcher. Next: stalewatch controllers widget",
+      "This began 4m 0s ago. Each write adds load on etcd and on every watcher. Next: stalewatch controllers widget",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the loop ends after two minutes": { finding: { until: 7 } },

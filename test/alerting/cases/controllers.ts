@@ -113,7 +113,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "critical", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has stopped working",
     description:
-      "7 objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Read its log. If it is crashing or can't start its workers, fix that error. Otherwise save the log, and restart the process.",
+      "7 objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: For the cause and the fix, run stalewatch controllers operator. If that finds nothing, save the log and restart the process.",
     silent: {
       "the replica is a standby": { standby },
       "no object waits": { depth: { value: 0 } },
@@ -187,7 +187,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops cannot drain its queue",
     description:
-      "21 objects are waiting. The workers can't catch up, so changes are late. It may have too few workers, a short sync period or slow requests. Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.",
+      "21 objects are waiting. The workers can't catch up, so changes are late. Common causes are too few workers, a short sync period, and slow or throttled requests. Next: Run stalewatch tune --prometheus URL, port-forwarding if needed.",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },

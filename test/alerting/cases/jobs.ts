@@ -200,7 +200,7 @@ export const jobCases: readonly RuleCase[] = [
     labels: { ...MANAGER, program_id: "kube-controller-manager" },
     summary: "kube-system/kube-controller-manager has no leader",
     description:
-      "Its lease expired 2m 0s ago. Its controllers won't do anything until a replica acquires the lease. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",
+      "Its lease expired 2m 0s ago. Its controllers won't do anything until a replica acquires the lease. Next: kubectl -n kube-system get pods",
     silent: { "a replica acquires the lease after two minutes": { finding: { until: 7 } } },
     others: { "the lease is a lock": [{ finding: { labels: { reason: "HolderFinished" } } }, "StalewatchJobsBlocked"] },
   },

@@ -58,7 +58,7 @@ export const stalledWatchCase: RuleCase = {
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops has a stalled watch of jobs",
   description:
-    "One of the controller's writes has not reached its cache for 5m 1s. The controller is waiting for it, or acting on stale objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
+    "One of the controller's writes has not reached its cache for 5m 1s. The controller is waiting for it, or acting on stale objects. Next: Unless the summary names a fix, look for list or watch errors in its log. If there are none, restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
     "it heals after one scrape, and the next one fails": reported("silent", {

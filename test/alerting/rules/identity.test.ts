@@ -314,14 +314,16 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
 
   it("let the page about a dead program lead with the cause that the sidecar knows", () => {
     const { labels } = noAnswer("helm", "critical", 5);
-    const cause = series("stalewatch_controller_finding_info", { ...labels, message: "It ran out of memory" }, 1);
+    const cause = series(
+      "stalewatch_controller_finding_info",
+      { ...labels, message: "It has no ready pod: it ran out of memory" },
+      1,
+    );
     const all = [sidecar, cause, ...pod(HELM, { ...DIES, exports: "charts" }), ...pod(SOURCE, DIES)];
     const rendered = renderedAlerts(ruleFile(), all, { StalewatchControllerDown: 20 });
-    expect(
-      Object.fromEntries(rendered.map(({ program, description = "" }) => [program, description.slice(0, 32)])),
-    ).toEqual({
-      charts: "It ran out of memory. Prometheus",
-      source: "Prometheus can't scrape any of i",
+    expect(Object.fromEntries(rendered.map(({ program, summary }) => [program, summary]))).toEqual({
+      charts: expect.stringMatching(/ is down: it ran out of memory\. It has no ready pod$/),
+      source: expect.stringMatching(/ is down$/),
     });
   });
 });

@@ -18,20 +18,17 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
   const rules = file.groups.flatMap((group) => group.rules);
   const templates = rules.map(({ alert, annotations = {} }) => ({ alert, text: Object.values(annotations).join("") }));
 
-  it("have at most 1,000 characters of templates and two queries in an alert, unless it has a step for each reason or looks up its sidecar", () => {
+  it("have at most 1,000 characters of templates in an alert, unless it has a step for each reason or asks its sidecar", () => {
     for (const { alert, text } of templates) {
-      const hasSteps = alert === "StalewatchWatchStalled";
-      const asksSidecar = text.includes(" --sidecar ");
-      expect.soft(text.length, alert).toBeLessThanOrEqual(hasSteps ? 3_000 : asksSidecar ? 1_550 : 1_000);
-      expect.soft(text.match(/\bquery\b/g)?.length ?? 0, alert).toBeLessThanOrEqual(hasSteps || asksSidecar ? 3 : 2);
+      const limit = alert === "StalewatchWatchStalled" ? 3_000 : text.includes(" --sidecar ") ? 1_550 : 1_000;
+      expect.soft(text.length, alert).toBeLessThanOrEqual(limit);
     }
   });
 
-  it("run one query for a Job alert, whose number has no limit", () => {
-    for (const { alert, text } of templates.filter((one) => /Job|OldFindings/.test(one.alert ?? ""))) {
-      // This one only runs if the first finds nothing. The suite `template-queries` counts what Prometheus runs.
-      const withTexts = text.replace(/\| query\) \(printf `[^`]*last_over_time/, "");
-      expect.soft(withTexts.match(/\bquery\b/g), alert).toHaveLength(1);
+  it("run at most one query for an alert, and none for the sidecar's messages without a sidecar", () => {
+    for (const { alert, text } of templates) {
+      expect.soft(text.match(/\bquery\b/g)?.length ?? 0, alert).toBeLessThanOrEqual(1);
+      expect.soft(settings.controllerOnly === true && text.includes("finding_info"), alert).toBe(false);
     }
   });
 

@@ -135,15 +135,8 @@ describe.skipIf(promtoolMissing)("notifications", () => {
       return withLabels(seriesOf(deep, { waits, work }), { cluster });
     });
     const rendered = renderedAlerts(ruleFile(), all, { [alert]: deep.minutes[0] });
-    const causes = rendered.map(({ cluster, description = "" }) => [
-      cluster,
-      /late\. (.*) Next/.exec(description)?.[1],
-    ]);
-    expect(Object.fromEntries(causes)).toEqual({
-      a: "The program is throttled: raise its client's rate limit.",
-      b: "It may have too few workers, a short sync period or slow requests.",
-      c: "It may have too few workers, a short sync period or slow requests.",
-    });
+    const throttled = rendered.filter(({ summary = "" }) => summary.endsWith("rate limit is too low"));
+    expect([rendered.length, throttled.map(({ cluster }) => cluster)]).toEqual([3, ["a"]]);
   });
 
   it("have the labels and texts of their cases", () => {
@@ -295,7 +288,38 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       seriesNamed("stalewatch_controller_waiting_objects", { controller: "a" }, 0, 0),
     ];
     expect(renderedAlerts(ruleFile(), series, { StalewatchControllerNotAnswering: 6 })).toMatchObject([
-      { description: `This has lasted for 3m 0s or more. Next: stalewatch controllers${argument}` },
+      { description: expect.stringMatching(new RegExp(`Next: stalewatch controllers${argument}$`)) as string },
+    ]);
+  });
+
+  it("asks the sidecar that has found a controller's problem, with the same alert after its pod is replaced", () => {
+    const labels = { controller: "a", program: "orders", check: "no-answer", severity: "warning" };
+    const since = seriesNamed("stalewatch_controller_finding_since_timestamp_seconds", labels, 180);
+    const location = { sidecar_namespace: "ops", sidecar_name: "watch", sidecar_address: "http://127.0.0.1:8083" };
+    const info = seriesNamed("stalewatch_check_sidecar_info", location, 1, 1);
+    const series = [
+      ...withLabels([sidecar, since, info], { instance: "a" }).map((one) => ({
+        ...one,
+        isScraped: (at: number) => at < 8,
+      })),
+      ...withLabels([sidecar, since], { instance: "b" }).map((one) => ({ ...one, isScraped: (at: number) => at >= 8 })),
+    ];
+    expect(renderedAlerts(ruleFile(), series, { StalewatchControllerNotAnswering: 14 })).toMatchObject([
+      {
+        sidecar: "ops/watch:8083",
+        description: expect.stringContaining(
+          "kubectl -n ops exec deploy/watch -c stalewatch -- stalewatch controllers orders --sidecar http://127.0.0.1:8083",
+        ) as string,
+      },
+    ]);
+  });
+
+  it("quotes a Job's new message as soon as it changes", () => {
+    const { finding, message } = withMessage(stuck({}), "an old message");
+    const changed = { ...message, labels: { ...message.labels, message: "the new one" }, from: 9 };
+    const series = withDecisions([sidecar, finding, { ...message, until: 9 }, changed]);
+    expect(renderedAlerts(ruleFile(), series, { StalewatchJobStuck: 9 })).toMatchObject([
+      { summary: "CronJob shop/report is stuck: the new one" },
     ]);
   });
 
@@ -308,7 +332,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile({ controllerOnly: true }), series, { StalewatchControllerDown: 15 })).toMatchObject([
       {
         summary: "operator has no leader",
-        description: expect.stringMatching(/^No replica .* holds the lease\. .* Next: kubectl get pods -A$/) as string,
+        description: expect.stringMatching(/^No replica .* holds the lease\. .* kubectl get pods -A$/) as string,
       },
     ]);
   });
