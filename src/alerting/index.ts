@@ -16,6 +16,8 @@ export * from "./definitions.ts";
 export { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "./own-staleness.ts";
 export { copyLabel, relabel, type Relabeling, withLabel } from "./promql.ts";
 export { SKIPS } from "./rules/cache-waits.ts";
+export { SYMPTOM_AND_CAUSE } from "./rules/controller-findings.ts";
+export { WATCHED } from "./rules/kept-alerts.ts";
 export { LISTED, NAMES } from "./rules/identity.ts";
 export { type AlertRule, type DashboardName } from "./rules/definition.ts";
 export { adaptQuery, type MixinSettings, renameLabels } from "./settings.ts";

@@ -1,7 +1,7 @@
 import { NAMES } from "../alerting/index.ts";
 import { failingObjects } from "./failing-objects.ts";
 import { responseTimes } from "./response-times.ts";
-import { libraryMetrics, queueWait } from "./overview.ts";
+import { cacheOverview } from "./overview.ts";
 import {
   controllerVariables,
   type DashboardSpec,
@@ -10,9 +10,11 @@ import {
   PER_MINUTE,
   PROCESS,
 } from "./panels.ts";
+import { counts, problemTable } from "./problems.ts";
+import { processPanels } from "./processes.ts";
 import { programTable } from "./program-table.ts";
 import { highestOf, meanOf, type Naming, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
-import { queuePanels, sidecarQueues } from "./queues.ts";
+import { queuePanels, queueWait, sidecarQueues } from "./queues.ts";
 import { intervals, latenessOfRequeues, requeues } from "./requeues.ts";
 import { skippedReconciles } from "./skips.ts";
 import { cacheVersions, lag, staleCaches, versionsBehind, waitForCache } from "./stale-caches.ts";
@@ -73,10 +75,12 @@ export const controllersDashboard: DashboardSpec = {
   question: "Which controllers have a problem, why, and how late are their caches?",
   variables: controllerVariables,
   filtersPods: true,
-  firstScreen: [programTable, ...libraryMetrics, lag, queueWait],
+  firstScreen: [...counts, problemTable, ...cacheOverview],
   rows: {
+    "How is each program doing?": [programTable, ...processPanels, queueWait],
     "Which objects are failing?": [needsSidecar(failingObjects)],
     "Which cache is stale, and why?": [
+      { ...lag, width: 24 },
       ...[cacheVersions, skippedReconciles].map((graph) => ({ ...graph, width: 12 })),
       { ...requeues, width: 24 },
       staleCaches,

@@ -3,7 +3,7 @@ import { CLUSTER, type PanelSpec } from "./panels.ts";
 const ROW = "cluster, object_namespace, object_kind, name, reason, state, controller";
 const MAX_ROWS = 200;
 
-/** The dashboard's namespace variable selects operators, so this table doesn't use it. */
+/** Lists all namespaces, so that an operator's objects stay in view when a filter selects that operator. */
 export const failingObjects: PanelSpec = {
   type: "table",
   title: "Failing objects",

@@ -3,7 +3,8 @@ import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/index.
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
 import { DATASOURCE, panelOf } from "./panel-json.ts";
-import { type DashboardSpec, type DashboardVariable, OF_ALERTS, type PanelSpec } from "./panels.ts";
+import { type DashboardSpec, type DashboardVariable, OF_ALERTS } from "./panels.ts";
+import { ROLLOUTS } from "./processes.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 const DASHBOARDS: readonly DashboardSpec[] = [jobsDashboard, controllersDashboard, syncPeriodDashboard];
@@ -79,7 +80,10 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   // Each row comes before its panels.
   const inOrder = [...spec.firstScreen, ...Object.values(spec.rows).flatMap((panels) => [undefined, ...panels])];
   const marked = inOrder.flatMap((panel, index) => (panel?.showsAlerts ? index + 1 : []));
-  builder.annotations(marked.length > 0 ? [alertsOn(marked, settings)] : []);
+  builder.annotations([
+    ...(marked.length > 0 ? [alertsOn(marked, settings)] : []),
+    ...(spec.marksRollouts ? [rollouts(settings)] : []),
+  ]);
   if (settings.statusUrl) {
     builder.link(
       new grafana.DashboardLinkBuilder("Status page")
@@ -103,19 +107,19 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   // Links to a panel need its id.
   const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
   for (const [index, panel] of panels.entries()) panel.id = index + 1;
-  place(panels, inOrder);
+  place(panels);
   return dashboard;
 }
 
 const GRID_COLUMNS = 24;
 
-/** Puts each panel to the right of the previous one, or into its own `column`, and as high as it fits. The builders can't stack panels. */
-function place(panels: readonly Pick<grafana.Panel, "gridPos">[], specs: readonly (PanelSpec | undefined)[]): void {
+/** Puts each panel to the right of the previous one, and as high as it fits. */
+function place(panels: readonly Pick<grafana.Panel, "gridPos">[]): void {
   const heights = Array.from({ length: GRID_COLUMNS }, () => 0);
   let next = 0;
-  for (const [index, panel] of panels.entries()) {
+  for (const panel of panels) {
     const { w = GRID_COLUMNS, h = 1 } = panel.gridPos ?? {};
-    const x = specs[index]?.column ?? (next + w > GRID_COLUMNS ? 0 : next);
+    const x = next + w > GRID_COLUMNS ? 0 : next;
     const y = Math.max(...heights.slice(x, x + w));
     panel.gridPos = { x, y, w, h };
     heights.fill(y + h, x, x + w);
@@ -147,6 +151,18 @@ function alertsOn(panelIds: number[], settings: MixinSettings): grafana.Annotati
     .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
     // A text would show the name of each label that an alert lacks.
     .tagKeys(renameLabels("cluster,namespace,program,target", settings));
+}
+
+function rollouts(settings: MixinSettings): grafana.AnnotationQueryBuilder {
+  return new grafana.AnnotationQueryBuilder()
+    .name("Rollouts")
+    .datasource(DATASOURCE)
+    .enable(true)
+    .iconColor("blue")
+    .expr(adaptQuery(ROLLOUTS, settings))
+    .titleFormat("{{program}}")
+    .textFormat("A new pod has started")
+    .tagKeys(renameLabels("cluster,namespace", settings));
 }
 
 /** Grafana doesn't escape the value of a text box, so a link can pass a pattern for a workload's pods. */

@@ -29,12 +29,7 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
   const targets = spec.queries.map((query, index) => {
     const target = new DataqueryBuilder().refId(refIdOf(index)).expr(adaptQuery(expressionOf(query, spec), settings));
     if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
-    if (spec.hasSparkline)
-      return target
-        .range()
-        .interval(MIN_STEP)
-        .legendFormat(query.legend ?? "");
-    if (spec.type === "stat") return target.instant();
+    if (spec.type === "stat") return query.legend ? target.instant().legendFormat(query.legend) : target.instant();
     return target
       .range()
       .interval(MIN_STEP)
@@ -53,9 +48,8 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
   return spec.type === "stat" ? builder : builder.overrideByRegexp("/.*/", [{ id: "noValue", value: "" }]);
 }
 
-/** Only a graph or a sparkline depends on the zoom. */
-function expressionOf({ expr, isBounded }: PanelQuery, { type, hasSparkline }: PanelSpec): string {
-  if (hasSparkline) return expr;
+/** Only a graph depends on the zoom. */
+function expressionOf({ expr, isBounded }: PanelQuery, { type }: PanelSpec): string {
   if (type !== "graph") return expr.replaceAll("$__rate_interval", "5m");
   return isBounded ? expr : `topk(${MAX_LINES}, ${expr})`;
 }
@@ -70,15 +64,16 @@ function legendOf(query: PanelQuery, { hasProgramLast }: PanelSpec, settings: Mi
   return legend.replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
 }
 
-function statPanel({ width = 4, height = 3, redFrom, unit, hasSparkline }: PanelSpec): StatBuilder {
+function statPanel({ width = 4, height = 3, redFrom, unit, queries }: PanelSpec): StatBuilder {
+  const hasName = queries.some(({ legend }) => legend);
   const size = new common.VizTextDisplayOptionsBuilder();
   return new StatBuilder()
     .span(width)
     .height(height)
     .unit(unit)
-    .graphMode(hasSparkline ? common.BigValueGraphMode.Area : common.BigValueGraphMode.None)
-    .textMode(hasSparkline ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
-    .text(hasSparkline ? size.titleSize(14).valueSize(18) : size.valueSize(32))
+    .graphMode(common.BigValueGraphMode.None)
+    .textMode(hasName ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
+    .text(hasName ? size.titleSize(14).valueSize(22) : size.valueSize(height < 3 ? 22 : 32))
     .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
     // The text for no data has the first color, so that must not be green.
     .thresholds(

@@ -9,6 +9,8 @@ export interface DashboardSpec {
   readonly variables: readonly DashboardVariable[];
   /** Adds a text box for a regular expression for pods, which selects one program of a shared scrape job. */
   readonly filtersPods?: true;
+  /** Marks each start of a new pod on all graphs. */
+  readonly marksRollouts?: true;
   /** The panels that show the problem. A laptop has room for 17 rows of the grid. */
   readonly firstScreen: readonly PanelSpec[];
   /** The panels that explain it, by the title of their folded row. */
@@ -33,8 +35,6 @@ export interface PanelSpec {
   readonly unit: string;
   /** Number of the grid's 24 columns. */
   readonly width?: number;
-  /** The first of those columns, for a panel that goes below another instead of next to it. */
-  readonly column?: number;
   /** Number of the grid's rows, of 38 pixels each. */
   readonly height?: number;
   /** A stat is green below this value and red from it. A graph has a dashed line there. */
@@ -55,8 +55,6 @@ export interface PanelSpec {
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
   readonly columns?: readonly ColumnSpec[];
   readonly ranking?: RowRanking;
-  /** A stat draws its value over the time range. */
-  readonly hasSparkline?: true;
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
@@ -66,8 +64,8 @@ interface RowRanking {
   readonly key: string;
   /** The name of the queries whose values are ranks. A row without a rank isn't shown. */
   readonly rank: string;
-  /** A row without this label isn't shown either. */
-  readonly name: string;
+  /** A row that lacks one of these labels isn't shown either. */
+  readonly needs: readonly string[];
   /** The hidden labels that links use, with the value for a row that lacks one. */
   readonly linkDefaults: Readonly<Record<string, string>>;
 }
@@ -76,7 +74,7 @@ export interface PanelQuery {
   readonly expr: string;
   /** The heading of its column in a table. If several queries fill one column, it shows the highest value. In a graph, a word of the legend. */
   readonly name?: string;
-  /** Such as "{{resource}} cache". It follows the cluster, the namespace and the program. Defaults to the other labels of the first `by`. */
+  /** Such as "{{resource}} cache". It follows the cluster, the namespace and the program. Defaults to the other labels of the first `by`. A stat shows it as it is, above the value. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
@@ -102,6 +100,8 @@ export interface ColumnSpec {
   readonly decimals?: number;
   /** The color of each value that is a rating, and the words that replace it. */
   readonly verdicts?: Readonly<Record<string, { readonly color: Color; readonly text?: string }>>;
+  /** The text that replaces a label which matches the regular expression in the key. It may use `$1`. */
+  readonly rewrites?: Readonly<Record<string, string>>;
   /** A number is red from this value. */
   readonly redFrom?: number;
   readonly links?: readonly Link[];

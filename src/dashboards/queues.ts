@@ -22,6 +22,16 @@ const durations = durationGraph("controller_runtime_reconcile_time_seconds", CON
   highestOf(series, "controller"),
 );
 
+export const queueWait: PanelSpec = {
+  type: "graph",
+  title: "Queue wait",
+  description: "Mean time that objects wait for a worker, in each program's slowest queue. Shows the worst programs.",
+  unit: "s",
+  width: 12,
+  noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
+  queries: [{ expr: highestOf(meanOf(WAIT, QUEUE), "") }],
+};
+
 export const queuePanels: readonly PanelSpec[] = [
   {
     type: "graph",

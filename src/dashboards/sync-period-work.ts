@@ -68,23 +68,22 @@ export const workByCause: PanelSpec = {
   type: "table",
   title: "Work by cause",
   description:
-    "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Late by' is the time spent waiting for a worker. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes. To tell apart an operator's namespaces, select one.",
+    "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Wait' is the mean time in the queue. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes. To tell apart an operator's namespaces, select one.",
   unit: "s",
-  width: 16,
   height: 9,
   noValue: "No reconciles have finished in the last 5 minutes, or Prometheus has no work queue metrics",
   queries: [
     ...BUSY.map((expr) => ({ name: "Busy", expr })),
     ...RECONCILE_RATES.map((rates) => ({ name: "Reconciles", expr: `60 * ${rates}` })),
-    ...WAITS.map((expr) => ({ name: "Late by", expr })),
+    ...WAITS.map((expr) => ({ name: "Wait", expr })),
   ],
   columns: [
-    { heading: "Program", label: "program", width: 105 },
+    { heading: "Program", label: "program", width: 215 },
     { heading: "Controller", label: "controller", width: 130, grows: true },
-    { heading: "Cause", label: "cause", width: 96 },
+    { heading: "Cause", label: "cause", width: 200 },
     { heading: "Busy", width: 62, unit: "percentunit" },
     { heading: "Reconciles", width: 90, unit: PER_MINUTE },
-    { heading: "Late by", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
+    { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
   ],
   sortBy: { Busy: "descending" },
 };
@@ -93,20 +92,17 @@ const CHANGES = 'cause="change"';
 /** 0 while no change arrives. */
 const CHANGE_WAITS = `${rateOf("stalewatch_work_wait_seconds_total", `${CONTROLLER}, ${CHANGES}`)} / clamp_min(${rateOf(RECONCILES, `${CLUSTER}, ${CHANGES}`)}, 1e-9)`;
 
-/** How long a change waits for a worker. Without a library, that's the wait of all keys. */
-export const WAITS_FOR_WORKER: readonly string[] = [
-  highestOf(CHANGE_WAITS, "controller"),
-  highestOf(withoutCauses(queueAsController(meanOf(WAIT, QUEUE))), "controller"),
-];
+export const QUEUE_WAITS: string = highestOf(queueAsController(meanOf(WAIT, QUEUE)), "controller");
 
 export const waitForWorker: PanelSpec = {
   type: "graph",
   title: "Wait for a worker",
   hasProgramLast: true,
   description:
-    "How long a change waits for a worker, on average, in the slowest controllers. stalewatch tune judges the same wait, and aims at 30 seconds. Without a Stalewatch library, the line includes resyncs and requeues. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
+    "Mean time that objects spend in the queue, in the slowest controllers. A Stalewatch library adds a line for changes alone, without resyncs and requeues, which stalewatch tune aims to keep under 30 seconds. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
   unit: "s",
+  width: 12,
   redFrom: DEFAULT_MAX_WAIT_SECONDS,
   noValue: "Nothing was reconciled, or Prometheus has no work queue metrics",
-  queries: WAITS_FOR_WORKER.map((expr) => ({ expr })),
+  queries: [{ expr: QUEUE_WAITS }, { name: "changes", expr: highestOf(CHANGE_WAITS, "controller") }],
 };

@@ -1,5 +1,5 @@
 import { DEFAULT_MAX_WAIT_SECONDS } from "../library/tuning/index.ts";
-import { queueAsController } from "../alerting/index.ts";
+import { INSTANCE, queueAsController } from "../alerting/index.ts";
 import {
   CLUSTER,
   type ColumnSpec,
@@ -12,7 +12,7 @@ import {
 } from "./panels.ts";
 import { exceptStandbys, highestOf, perMinute, rateOf, totalOf } from "./programs.ts";
 import { BACKLOG, QUEUE } from "./queues.ts";
-import { shareOfWorkers, waitForWorker, WAITS_FOR_WORKER, withoutWorkers, workByCause } from "./sync-period-work.ts";
+import { QUEUE_WAITS, shareOfWorkers, waitForWorker, withoutWorkers, workByCause } from "./sync-period-work.ts";
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
@@ -68,16 +68,17 @@ function busy(work: string): readonly string[] {
   return [shareOfWorkers, withoutWorkers].map((shareOf) => perController(shareOf(queueAsController(work))));
 }
 
-/** Fills the cells of a controller whose program doesn't export its period. A real value is higher, and wins. */
-const UNKNOWN = `-1 * ${perController(`${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0`)}`;
+/** A process doesn't count its requests by controller, so each of its controllers gets them all. */
+const API_CALLS = `${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0
+  * on (${INSTANCE}) group_left () max by (${INSTANCE}) (${rateOf("rest_client_requests_total", CLUSTER, "code, method, host")})`;
 
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 165 },
-  { heading: "Namespace", label: "namespace", width: 110 },
+  { heading: "Program", label: "program", width: 140, grows: true },
+  { heading: "Namespace", label: "namespace", width: 120 },
   {
     heading: "Controller",
     label: "controller",
-    width: 170,
+    width: 140,
     grows: true,
     links: [
       { title: "Show only this controller", dashboard: "sync-period", variables: { controller: "controller" } },
@@ -90,31 +91,29 @@ const controllers: PanelSpec = {
   type: "table",
   title: "Controllers",
   description:
-    "Busiest first. 'Wait' is how long a change waits for a worker, and 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. For any other controller, and before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
+    "Busiest first. 'Wait' is the mean time that objects spend in the queue, and 'API calls' counts the whole program's requests. 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. For any other controller, and before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
   unit: "s",
   noValue: NO_QUEUES,
   queries: [
-    ...[perController(gauge(RECOMMENDED)), UNKNOWN].map((expr) => ({ name: "Recommended", expr })),
-    ...[perController(gauge(PERIOD)), UNKNOWN].map((expr) => ({ name: "Period", expr })),
-    ...WAITS_FOR_WORKER.map((expr) => ({ name: "Wait", expr })),
+    { name: "Recommended", expr: perController(gauge(RECOMMENDED)) },
+    { name: "Period", expr: perController(gauge(PERIOD)) },
+    { name: "Wait", expr: QUEUE_WAITS },
     ...[FINISHED, HANGING].flatMap(busy).map((expr) => ({ name: "Busy", expr })),
     { name: "Queued", expr: perController(depthOf(DEPTH)) },
-    { name: "Workers", expr: perController(gauge(WORKERS)) },
+    { name: "Reconciles", expr: `60 * ${perController(queueRate("workqueue_work_duration_seconds_count"))}` },
+    { name: "API calls", expr: `60 * ${perController(API_CALLS)}` },
   ],
   columns: [
     ...NAMES,
-    { heading: "Recommended", width: 118, verdicts: { "-1": { color: "text", text: "run tune" } } },
-    {
-      heading: "Period",
-      width: 80,
-      verdicts: { 0: { color: "text", text: "off" }, "-1": { color: "text", text: "unknown" } },
-    },
+    { heading: "Busy", width: 64, unit: "percentunit", redFrom: OVERLOADED },
     { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
-    { heading: "Busy", width: 70, unit: "percentunit", redFrom: OVERLOADED },
-    { heading: "Queued", width: 85, unit: "short", redFrom: BACKLOG + 1 },
-    { heading: "Workers", width: 74, unit: "short" },
+    { heading: "Queued", width: 70, unit: "short", redFrom: BACKLOG + 1 },
+    { heading: "Reconciles", width: 88, unit: PER_MINUTE, decimals: 0 },
+    { heading: "API calls", width: 86, unit: PER_MINUTE, decimals: 0 },
+    { heading: "Period", width: 70, verdicts: { 0: { color: "text", text: "off" } } },
+    { heading: "Recommended", width: 115 },
   ],
-  sortBy: { Busy: "descending", Queued: "descending" },
+  sortBy: { Busy: "descending" },
 };
 
 const resyncs: PanelSpec = {
@@ -162,14 +161,28 @@ function mostFrequent(rates: string, by: string = "controller"): string {
   return `${perMinute(rates, by)} > 0`;
 }
 
+const busyWorkers: PanelSpec = {
+  type: "graph",
+  title: "Busy workers",
+  width: 12,
+  hasProgramLast: true,
+  description:
+    "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
+  unit: "percentunit",
+  noValue: NO_QUEUES,
+  queries: [...busy(FINISHED).map((expr) => ({ expr })), ...busy(HANGING).map((expr) => ({ name: "stuck", expr }))],
+};
+
 export const syncPeriodDashboard: DashboardSpec = {
   name: "sync-period",
   title: "Sync period",
   question: "How long does a change wait, where does the workers' time go, and what should --sync-period be?",
   variables: controllerVariables,
   filtersPods: true,
-  firstScreen: [controllers, waitForWorker, workByCause],
+  marksRollouts: true,
+  firstScreen: [controllers, busyWorkers, waitForWorker],
   rows: {
+    "What keeps the workers busy?": [workByCause],
     "Is the queue draining?": [
       resyncs,
       {
@@ -194,19 +207,6 @@ export const syncPeriodDashboard: DashboardSpec = {
         unit: "short",
         noValue: NO_QUEUES,
         queries: [{ expr: perController(depthOf(PEAK_DEPTH)) }],
-      },
-      {
-        type: "graph",
-        title: "Busy workers",
-        width: 24,
-        description:
-          "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
-        unit: "percentunit",
-        noValue: NO_QUEUES,
-        queries: [
-          ...busy(FINISHED).map((expr) => ({ expr })),
-          ...busy(HANGING).map((expr) => ({ name: "stuck", expr })),
-        ],
       },
     ],
     "What limits the workers?": [

@@ -50,7 +50,7 @@ interface RankedRows {
 /** Returns the transformations that turn the results of a table's queries into its rows. See `RowRanking`. */
 function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
   if (!spec.ranking) return { steps: mergedRows(spec), nameAfter: (field) => field };
-  const { key, rank, name, linkDefaults } = spec.ranking;
+  const { key, rank, needs, linkDefaults } = spec.ranking;
   const reducers = new Map<string, string>([[rank, "max"]]);
   for (const column of spec.columns ?? []) {
     for (const field of fieldsOf(column, spec, settings)) reducers.set(field, column.label ? "firstNotNull" : "max");
@@ -64,7 +64,10 @@ function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
     const reducer = reducers.get(field);
     return reducer ? `${field} (${reducer})` : field;
   };
-  const filters = [rank, name].map((field) => ({ fieldName: nameAfter(field), config: { id: "isNull", options: {} } }));
+  const filters = [rank, ...needs].map((field) => ({
+    fieldName: nameAfter(field),
+    config: { id: "isNull", options: {} },
+  }));
   const steps = [
     ...mergedRows(spec),
     // Grafana sorts by one field at a time, and keeps the order of equal rows.
@@ -170,12 +173,13 @@ function propertiesOf(
 }
 
 function mappingsOf(
-  { heading, label, verdicts }: ColumnSpec,
+  { heading, label, verdicts, rewrites = {} }: ColumnSpec,
   queries: readonly PanelQuery[],
 ): readonly object[] | undefined {
   const canBeNaN = !label && queries.some(({ name, expr }) => name === heading && /histogram_quantile|\//.test(expr));
   const mappings = [
     ...(verdicts ? [{ type: "value", options: verdicts }] : []),
+    ...Object.entries(rewrites).map(([pattern, text]) => ({ type: "regex", options: { pattern, result: { text } } })),
     ...(canBeNaN ? [NO_OBSERVATIONS] : []),
   ];
   return mappings.length > 0 ? mappings : undefined;

@@ -38,8 +38,8 @@ export function parseQuery(query: string): ParsedQuery {
   return { errors, selectors, grouping };
 }
 
-/** The arguments of `label_replace`, with either kind of quotes. */
-const ADDED_LABEL = /,\s*["'](\w+)["'], ?(?:"[^"]*"|'[^']*'), ?["']\w*["'], ?(?:"[^"]*"|'[^']*')\)/g;
+/** The arguments of `label_replace`, with either kind of quotes, or those of `label_join`. */
+const ADDED_LABEL = /,\s*["'](\w+)["'], ?(?:"[^"]*"|'[^']*'), ?["']\w*["'], ?(?:"[^"]*"|'[^']*')(?:, "\w+")*\)/g;
 
 /** Returns the unknown metrics, labels and values of closed labels in a query. */
 export function unknownIn(query: string, families: ReadonlyMap<string, MetricDefinition["labels"]>): string[] {

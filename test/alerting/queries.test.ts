@@ -2,7 +2,7 @@ import type { Dashboard, Panel, RowPanel } from "@grafana/grafana-foundation-sdk
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../src/library/base/index.ts";
-import { LISTED, NAMES, ruleFile, SKIPS } from "../../src/alerting/index.ts";
+import { LISTED, NAMES, ruleFile, SKIPS, WATCHED } from "../../src/alerting/index.ts";
 import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "../dashboards/dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
@@ -73,7 +73,7 @@ describe("rules", () => {
       // A recorded series has at most the labels of its sources, and those that it sets.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
       const added = Array.from(
-        expr.matchAll(/"(target|alias|program|program_id|owner_name|namespace|workload|exported)", "/g),
+        expr.matchAll(/"(target|alias|program|program_id|owner_name|namespace|workload|exported|sidecar)", "/g),
         ([, name = ""]) => [name, "open"] as const,
       );
       if (record) known.set(record, Object.fromEntries([...added, ...labels.toReversed()]));
@@ -109,9 +109,10 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     const alerts = { ...Object.fromEntries(ofAlerts), alertstate: ["pending", "firing"] };
     const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts);
     for (const record of [NAMES, LISTED]) known.set(record, { program: "open", program_id: "open" });
+    known.set(WATCHED, {});
     known.set(SKIPS, { ...known.get("stale_sync_skips_total"), cached_kind: "open" });
     // A series without the label only matches while all controllers are selected, which is how that filter hides it.
-    const withoutFilter = name.startsWith("Programs") ? expr.replaceAll(', controller=~"$controller"', "") : expr;
+    const withoutFilter = /^Pro(grams|blems)/.test(name) ? expr.replaceAll(', controller=~"$controller"', "") : expr;
     expect(unknownIn(filledIn(withoutFilter), known)).toEqual([]);
   });
 
@@ -156,16 +157,22 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     expect(new Set(controls.map(({ placement }) => placement))).toEqual(new Set([undefined]));
   });
 
-  it("uses only the label that every alert has in the text of annotations, and others as tags", () => {
-    for (const { titleFormat, textFormat, tagKeys } of dashboard.annotations?.list ?? []) {
-      expect(new Set(`${titleFormat} ${textFormat}`.match(/\{\{.*?\}\}/g))).toEqual(new Set(["{{alertname}}"]));
-      expect(tagKeys).toBe("cluster,namespace,program,target");
+  it("uses only a label that every result has in the text of annotations, and others as tags", () => {
+    for (const { name, titleFormat, textFormat, tagKeys } of dashboard.annotations?.list ?? []) {
+      const [label, tags] =
+        name === "Rollouts" ? ["program", "cluster,namespace"] : ["alertname", "cluster,namespace,program,target"];
+      expect(new Set(`${titleFormat} ${textFormat}`.match(/\{\{.*?\}\}/g))).toEqual(new Set([`{{${label}}}`]));
+      expect(tagKeys).toBe(tags);
     }
   });
 
   it("paints only the graph of the lag red during an alert", () => {
     const lag = panels.filter(({ title }) => title === "Lag, at least").map(({ id }) => [id]);
-    expect((dashboard.annotations?.list ?? []).map(({ filter }) => filter?.ids)).toEqual(lag);
+    expect(
+      (dashboard.annotations?.list ?? [])
+        .filter(({ iconColor }) => iconColor === "red")
+        .map(({ filter }) => filter?.ids),
+    ).toEqual(lag);
   });
 
   it("has a step of at least a minute in graphs, and nothing else that depends on the zoom", () => {

@@ -23,7 +23,7 @@ type Column = Readonly<Record<string, unknown>> & { readonly heading: string };
 const GRID_ROWS = 17;
 const PIXELS_PER_GRID_COLUMN = 44.8;
 
-const TABLE = "Programs, worst first";
+const TABLE = "Problems, worst first";
 
 const STATUS_URL = "https://status.test";
 const files = dashboardFiles({ statusUrl: STATUS_URL });
@@ -77,9 +77,9 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     expect(titlesWhere(({ targets }) => targets.some(({ expr }) => bytesOf(expr) > 16_384))).toEqual([]);
   });
 
-  it("has durations, counts per minute or percentages on the axes, with a soft maximum", () => {
+  it("has durations, counts per minute, bytes or percentages on the axes, with a soft maximum", () => {
     for (const { fieldConfig } of graphs) {
-      const unit = expect.stringMatching(/^(s|suffix:min|suffix:\/min|short|percentunit)$/);
+      const unit = expect.stringMatching(/^(s|suffix:min|suffix:\/min|short|percentunit|bytes)$/);
       expect(fieldConfig.defaults).toMatchObject({ unit, custom: { axisSoftMax: expect.any(Number) } });
     }
   });
@@ -89,9 +89,11 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     expect(queries.filter((expr) => !/(top|bottom)k\(10,/.test(expr))).toEqual([]);
   });
 
-  it("reads alerts only in the table of programs", () => {
+  it("reads alerts only to list and count problems and programs", () => {
     expect(titlesWhere(({ targets }) => targets.some(readsAlerts))).toEqual(
-      titlesWhere(({ title }) => title === TABLE),
+      titlesWhere(({ title }) =>
+        [TABLE, "Programs with a problem", "Critical", "Programs seen", "Programs"].includes(title),
+      ),
     );
   });
 
@@ -124,7 +126,10 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
 
     it("has headings in words, units, wrapped texts and a color", () => {
       for (const column of columns) {
-        expect(column).toMatchObject({ heading: expect.stringMatching(/^[A-Z][a-z ]+$/), unit: expect.any(String) });
+        expect(column).toMatchObject({
+          heading: expect.stringMatching(/^(API|[A-Z])[a-z ]+$/),
+          unit: expect.any(String),
+        });
         if (column["unit"] === "string") expect(column).toMatchObject({ "custom.wrapText": true });
       }
       expect(JSON.stringify(columns)).toContain('"type":"color-text"');
@@ -154,7 +159,7 @@ describe("the first screen of Controllers", () => {
 
   it("has words for every alert about a program, and derives no name from a pod's", () => {
     const table = JSON.stringify(panels.find(({ title }) => title === TABLE));
-    const others = /Job(Stuck|Failed|Owner)|ObjectsFailing|OldFindings|SeriesDropped/;
+    const others = /Job(Stuck|Failed|Owner)|OldFindings|SeriesDropped/;
     expect(
       alerts.map(({ name }) => name).filter((name) => !others.test(name) && !table.includes(`critical:${name}"`)),
     ).toEqual([]);
@@ -165,8 +170,8 @@ describe("the first screen of Controllers", () => {
     ["stale_sync_skips_total", "stale_sync_skips_total"],
     ["store_resource_version", "store_resource_version"],
     ["requeues_total", "requeues_total"],
-    ["Queue wait", "workqueue_queue_duration_seconds_sum"],
-    ["Lag, at least", "stalewatch_cache_missing_write_seconds"],
+    ["Corrected reads", "stalewatch_corrected_reads_total"],
+    ["Cache lag", "stalewatch_cache_missing_write_seconds"],
   ])("has the panel %s, which reads %s", (title, metric) => {
     const [target] = panels.find((panel) => panel.title === title)?.targets ?? [];
     expect(parseQuery(filledIn(target?.expr ?? "")).selectors).toContainEqual(expect.objectContaining({ metric }));
@@ -184,7 +189,7 @@ describe("the first screen of Controllers", () => {
     ["orders in //orders", "orders"],
     ["orders in /shop/orders", "orders in shop/orders"],
   ])("shows the legend %j as %j", (legend, shown) => {
-    expect(tidied(panels.find(({ type }) => type === "timeseries") as Panel, legend)).toBe(shown);
+    expect(tidied(panelsOf({ panels }).find(({ type }) => type === "timeseries") as Panel, legend)).toBe(shown);
   });
 });
 

@@ -1,13 +1,16 @@
-// The first table of the Controllers dashboard.
+// The counts and the tables of problems and programs on the Controllers dashboard.
 import { describe, expect, it } from "vitest";
 import { ruleFile } from "../../src/alerting/index.ts";
 import { OWN_CACHE_STATES } from "../../src/library/controller/metrics.ts";
 import { labelledResults, type Labels, type Series } from "../alerting/evaluate.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
+import { filledIn } from "../alerting/promql.ts";
 import { cases, seriesOf } from "../alerting/scenarios.ts";
-import { NOW, panelNamed, rowsOf, type TableView } from "./table-rows.ts";
+import { NOW, panelNamed, rowsOf, rowsOfAll, type TableView } from "./table-rows.ts";
 
-const TABLE = panelNamed("controllers", "Programs, worst first");
+const PROBLEMS = panelNamed("controllers", "Problems, worst first");
+const PROGRAMS = panelNamed("controllers", "Programs");
+const COUNTS = ["Programs with a problem", "Critical", "Objects failing", "Programs seen"];
 const allRules = ruleFile();
 /** Without StalewatchDown, which fires where there is no sidecar. */
 const rules = ruleFile({ severities: [["StalewatchDown", "off"]] });
@@ -113,8 +116,22 @@ function alert(alertname: string, labels: Labels): Series {
   return steady("ALERTS", { alertname, alertstate: "firing", severity: "warning", ...labels }, 1);
 }
 
+/** Joins both tables: each problem with its program's numbers, and then the other programs. */
 function rows(series: readonly Series[], view: TableView = {}): ReturnType<typeof rowsOf> {
-  return rowsOf(TABLE, series, { rules, ...view });
+  const [problems = [], programs = []] = rowsOfAll([PROBLEMS, PROGRAMS], series, { rules, ...view });
+  const named = problems
+    .filter(({ Name }) => Name !== "All programs seen")
+    .map(({ Name = "", ...cells }) => ({ ...cells, Program: Name }));
+  const keyOf = (row: (typeof programs)[number]): string => `${row["Cluster"]} ${row["Program"]}`;
+  return Array.from(Map.groupBy([...named, ...programs], keyOf).values(), (both) =>
+    Object.assign({}, ...both.toReversed()),
+  );
+}
+
+function counts(series: readonly Series[], namespace: string = ".*"): (number | undefined)[] {
+  const queries = COUNTS.map((title) => panelNamed("controllers", title).targets[0]?.expr ?? "");
+  const filtered = queries.map((expr) => filledIn(expr.replaceAll("$namespace", namespace)));
+  return labelledResults(filtered, series, NOW, rules).map(([sample]) => sample?.value);
 }
 
 function statuses(series: readonly Series[], view: TableView = {}): string[] {
@@ -137,16 +154,14 @@ function finding(workload: string, severity: string, message: string, cause = ""
 const exported = (name: string): Series => steady("stalewatch_program_info", { program: name }, 1);
 
 describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, () => {
-  it.each(cases.filter(({ alert: name }) => !/Job|ObjectsFailing|OldFindings|SeriesDropped/.test(name)))(
-    "shows $alert",
-    (one) => {
-      const [first] = rows(seriesOf(one), { rules: allRules, minute: one.minutes[0], colored: "Status" });
-      expect(first).toMatchObject({
-        Program: expect.any(String),
-        Status: expect.stringMatching(/^[^:]+ \((red|orange)\)$/),
-      });
-    },
-  );
+  it.each(cases.filter(({ alert: name }) => !/Job|OldFindings|SeriesDropped/.test(name)))("shows $alert", (one) => {
+    const [first] = rows(seriesOf(one), { rules: allRules, minute: one.minutes[0], colored: "Status" });
+    expect(first).toMatchObject({
+      Program: expect.any(String),
+      Cause: expect.not.stringMatching(/^Stalewatch|\$| {2}/),
+      Status: expect.stringMatching(/^[^:]+ \((red|orange)\)$/),
+    });
+  });
 
   it("shows the numbers of a program without an alert, and claims nothing about it", () => {
     const restarted = { ...steady("process_start_time_seconds", {}, 0), samples: "0x10 660x9" };
@@ -186,7 +201,7 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
     });
     expect(statuses(series)).toEqual(["shop"]);
     expect(rows(series, { rules: own, colored: "Status" })).toMatchObject([
-      { Status: "Worker stuck (red)", Cause: "Controller order" },
+      { Status: "Worker stuck (red)", Cause: "Controller order has a reconcile that doesn't end" },
     ]);
   });
 
@@ -210,6 +225,26 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       { Cluster: "b", Program: "shop", Status: "Down" },
       { Cluster: "a", Queued: 7 },
     ]);
+  });
+
+  it("says that all is well only if it has seen a program, and nothing is pending", () => {
+    const status = (series: readonly Series[]): unknown[] =>
+      rowsOf(PROBLEMS, series, { rules }).map(({ Status }) => Status);
+    expect([status(plain("a")), status([]), status(plain("a", {}, errors(20)))]).toEqual([
+      ["No problems"],
+      [],
+      ["Failing"],
+    ]);
+  });
+
+  it("counts the problems that the filters select, and counts 0 only with data", () => {
+    const none = undefined;
+    const checked = sidecar(steady("stalewatch_object_failing_omitted_objects", {}, 0));
+    const broken = [...plain("a"), ...dead(5, plain("c", { namespace: "other" })), ...until(5, plain("d")), ...checked];
+    expect(counts([])).toEqual([none, none, none, none]);
+    expect(counts(plain("a"))).toEqual([0, 0, none, 1]);
+    expect(counts(broken)).toEqual([2, 1, 0, 3]);
+    expect(counts(broken, "prod")).toEqual([1, 0, 0, 2]);
   });
 
   it("sorts the worst first", () => {
@@ -276,6 +311,11 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
       expect(rows(series, { rules: { groups: [] }, colored: "Status" })).toMatchObject([
         { Status: "Cache lagging (yellow)", Cause: "jobs cache: lagging" },
       ]);
+    });
+
+    it("shows only the cause from a message that has one", () => {
+      const series = finding("shop", "critical", "Deployment prod/shop has no ready pod: it ran out of memory: 128Mi");
+      expect(rows(series)).toMatchObject([{ Cause: "it ran out of memory: 128Mi" }]);
     });
 
     it("has one row for a program whose exported name the sidecar doesn't know", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { ROLLOUTS } from "../../src/dashboards/processes.ts";
 import { type Labels, labelledResults, type Series } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
@@ -67,7 +68,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...queue("hasty", 70, { workqueue_work_duration_seconds_sum: 240 }),
       ...resyncs("hasty", 30, 180, prefix),
     ];
-    const both = { Controller: "orders", Workers: 4 };
+    const both = { Controller: "orders", Reconciles: 600, "API calls": 1_200 };
     expect(rowsOf(panelNamed("sync-period", "Resyncs"), series)[0]).toMatchObject({
       "Work per resync": 25,
       Objects: 400,
@@ -84,8 +85,9 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const series = [...queue("stuck", 0, { ...idle, ...stuck }), ...resyncs("stuck", 600), ...queue("idle", 0, idle)];
     expect(rowsOf(table, series)).toMatchObject([
       { Program: "stuck", Busy: 0.25 },
-      { Program: "idle", Busy: 0, Period: "unknown", Recommended: "run tune" },
+      { Program: "idle", Busy: 0 },
     ]);
+    expect(Object.keys(rowsOf(table, series)[1] ?? {}).join()).not.toMatch(/Period|Recommended/);
   });
 
   it("divides the work by cause only where a program exports that", () => {
@@ -100,11 +102,13 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...resyncs("program", 600),
     ];
     expect(rowsOf(panelNamed("sync-period", "Work by cause"), series)).toMatchObject([
-      { Program: "plain", Cause: "all causes", Busy: 5, Reconciles: 600, "Late by": 7 },
-      { Program: "program", Cause: "requeue Poll", Busy: 1, Reconciles: 60, "Late by": 2 },
-      { Program: "program", Cause: "change", Busy: 0.25, "Late by": 2 },
+      { Program: "plain", Cause: "all causes", Busy: 5, Reconciles: 600, Wait: 7 },
+      { Program: "program", Cause: "requeue Poll", Busy: 1, Reconciles: 60, Wait: 2 },
+      { Program: "program", Cause: "change", Busy: 0.25, Wait: 2 },
     ]);
-    expect(graph("Wait for a worker", series)).toEqual([[2], [7]]);
+    expect(graph("Wait for a worker", series)).toEqual([[7, 7], [2]]);
+    for (const shown of [table, panelNamed("controllers", "Programs")])
+      expect(rowsOf(shown, series)).toMatchObject([{ Wait: 7 }, { Wait: 7 }]);
   });
 
   it.each([
@@ -127,6 +131,21 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     expect(rowsOf(panelNamed("sync-period", "Work by cause"), series)).toMatchObject(
       causes.map((Cause, at) => ({ Cause, ...rows[at] })),
     );
+  });
+
+  it.each([
+    ["a new pod", 1, "orders-1"],
+    ["a restart in the same pod", 0, "orders-0"],
+  ])("marks %s %i times", (_, marks, pod) => {
+    const start = (name: string, value: number, isScraped: (minute: number) => boolean): Series[] => {
+      const values = { process_start_time_seconds: value, workqueue_adds_total: 1 };
+      return steady({ pod: name, run: String(value), name: "orders" }, values).map((one) => ({ ...one, isScraped }));
+    };
+    const series = [
+      ...start("orders-0", 0, (at) => at < NOW - 1),
+      ...start(pod, 60 * (NOW - 1), (at) => at >= NOW - 1),
+    ];
+    expect(labelledResults([filledIn(ROLLOUTS)], series, NOW, NAMING_RULES).flat()).toHaveLength(marks);
   });
 
   it("draws each controller against its own period", () => {

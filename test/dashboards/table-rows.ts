@@ -69,13 +69,21 @@ export interface TableView {
 
 /** Returns the rows of a table in their order, with the cells that are not empty by their heading. */
 export function rowsOf(table: Table, series: readonly Series[], view: TableView = {}): Row[] {
+  return rowsOfAll([table], series, view).flat();
+}
+
+/** Like `rowsOf` for several tables, with one evaluation of the rules. */
+export function rowsOfAll(tables: readonly Table[], series: readonly Series[], view: TableView): Row[][] {
   const { namespace = ".*", controller = ".*", pod = ".*", rules = NAMING_RULES, minute = NOW } = view;
-  const queries = table.targets.map(({ expr }) => {
-    return filledIn(
-      expr.replaceAll("$namespace", namespace).replaceAll("$controller", controller).replaceAll("$pod", pod),
-    );
-  });
-  return rowsFrom(table, labelledResults(queries, series, minute, rules), view.colored);
+  const queries = tables
+    .flatMap(({ targets }) => targets)
+    .map(({ expr }) => {
+      return filledIn(
+        expr.replaceAll("$namespace", namespace).replaceAll("$controller", controller).replaceAll("$pod", pod),
+      );
+    });
+  const results = labelledResults(queries, series, minute, rules);
+  return tables.map((table) => rowsFrom(table, results.splice(0, table.targets.length), view.colored));
 }
 
 /** Like `rowsOf`, from the results of the table's queries. */
@@ -155,5 +163,10 @@ function wordsFor({ fieldConfig }: Table, heading: string, cell: Cell): Words {
   const properties = fieldConfig.overrides.find(({ matcher }) => matcher.options === heading)?.properties;
   const mappings = (properties?.find(({ id }) => id === "mappings")?.value ?? []) as readonly Mapping[];
   for (const { type, options } of mappings) if (type === "value" && options[cell]) return options[cell];
+  for (const { type, options } of mappings) {
+    const { pattern, result } = options as { pattern?: string; result?: Words };
+    const regex = new RegExp(`^${pattern}$`);
+    if (type === "regex" && regex.test(String(cell))) return { text: String(cell).replace(regex, result?.text ?? "") };
+  }
   return {};
 }

@@ -11,7 +11,7 @@ import { DAY_LONG_FAULT } from "./api-server-faults.ts";
 import type { AlertRule, Overrides, RuleGroup } from "./definition.ts";
 import { recent } from "./lost-scrapes.ts";
 
-const WATCHED = "cluster:stalewatch_internal_watched:group";
+export const WATCHED = "cluster:stalewatch_internal_watched:group";
 const UNWATCHED = "cluster:stalewatch_internal_unwatched:group";
 
 /** The value of a kept alert. It's below every real value, so `max` prefers what the rule can still measure. */

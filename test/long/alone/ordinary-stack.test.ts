@@ -21,7 +21,7 @@ import { GROUP, Installation, PROGRAM } from "./ordinary-stack/installation.ts";
 import { monitor, printed } from "./ordinary-stack/monitoring.ts";
 import { installWidgets, MINUTE_MS } from "./watches/programs.ts";
 
-const TABLE = "Programs, worst first";
+const TABLE = "Problems, worst first";
 const HEALTHY = "prod-asia";
 const HEALTHY_MINUTES = 3;
 /** A slow crash loop takes up to 7 minutes to show, 10 to fire and 1 to be sent. */
@@ -158,14 +158,14 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
   test.each(FAULTS)("the table shows $name as the only row of its namespace", async ({ namespace }) => {
     const drawing = await draw("controllers", "broken", { choices: { namespace: [namespace] } });
     expect(drawing.readings.find(({ title }) => title === TABLE)?.rows).toBe(1);
-    expect(textIn(drawing, TABLE)).toMatch(new RegExp(`${PROGRAM} ${namespace} [A-Z]`));
+    expect(textIn(drawing, TABLE)).toMatch(new RegExp(`${PROGRAM} ${namespace} \\S`));
   });
 
-  test("the table has no status before the faults, and none in the healthy namespace", async () => {
+  test("the table has no problem before the faults, and none in the healthy namespace", async () => {
     const before = await draw("controllers", "healthy");
-    expect(before.readings.find(({ title }) => title === TABLE)?.rows).toBe(FAULTS.length + 1);
-    expect(textIn(before, TABLE)).not.toMatch(new RegExp(`${PROGRAM} \\S+ [A-Z]`));
+    expect(textIn(before, TABLE)).toContain("No problems");
+    expect(textIn(before, "Programs seen")).toContain(String(FAULTS.length + 1));
     const after = await draw("controllers", "broken", { choices: { namespace: [HEALTHY] } });
-    expect(textIn(after, TABLE)).toMatch(new RegExp(`${PROGRAM} ${HEALTHY} \\d`));
+    expect(textIn(after, TABLE)).not.toContain(PROGRAM);
   });
 });

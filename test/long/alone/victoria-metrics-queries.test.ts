@@ -132,7 +132,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       ),
     );
     await nameProgramsAt(end);
-    const table = panelNamed("controllers", "Programs, worst first");
+    const table = panelNamed("controllers", "Problems, worst first");
     const results = await Promise.all(
       table.targets.map(async ({ expr }) => {
         const samples = await server.query(filledIn(expr), end);
@@ -140,11 +140,10 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       }),
     );
     expect(rowsFrom(table, results)).toMatchObject([
-      { Program: "API server", Status: "Stale cache" },
-      { Program: "source-controller", Namespace: "flux-system", Status: "Down" },
-      { Program: "orders", Status: "Cache stalled", Cause: "orders cache: forbidden", Lag: 1_800 },
-      { Program: "backup", Status: "Failing", Cause: "Controller sync" },
-      { Program: "helm-controller", Namespace: "flux-system", Queued: 0, pods: "helm-controller-.*" },
+      { Name: "API server", Status: "Stale cache" },
+      { Name: "source-controller", Namespace: "flux-system", Status: "Down" },
+      { Name: "orders", Status: "Cache stalled", Cause: "orders cache: forbidden" },
+      { Name: "backup", Status: "Failing", Cause: "Controller sync keeps returning errors" },
     ]);
     const lines = await server.query(filledIn(panelNamed("controllers", "Queue wait").targets[0]?.expr ?? ""), end);
     expect(lines.map(({ metric }) => metric["program"] ?? "").toSorted()).toEqual([

@@ -199,7 +199,7 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
     const drawing = await draw(dashboardOf(name), "faults");
     const named = { controllers: "billing", jobs: "export", "sync-period": "orders" }[name];
     expect(drawing.readings.find(({ type }) => type === "table")?.text).toContain(named);
-    keep("SCREENSHOTS", `dashboard-${name}.png`, drawing);
+    if (name === "jobs") keep("SCREENSHOTS", "dashboard-jobs.png", drawing);
   });
 
   describe("the checks notice", () => {

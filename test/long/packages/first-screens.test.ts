@@ -1,4 +1,5 @@
-// Draws the first screen of the Controllers dashboard for modelled setups. DRAWINGS names a folder for the pictures.
+// Draws the first screen of the Controllers dashboard for modelled setups. DRAWINGS names a folder for the pictures, and
+// SCREENSHOTS one for those of the docs.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -11,6 +12,10 @@ import { emptyShareOf, flawsOf } from "../../../tools/grafana/flaws.ts";
 import { describeReal, requireTool } from "../../real/harness/index.ts";
 import { startHistory } from "./dashboards/modelled-history.ts";
 import type { Fault, ModelledProgram } from "./dashboards/modelled-programs.ts";
+import { PROBLEMS, sidecarSeries, twentyPrograms } from "./dashboards/twenty-programs.ts";
+
+const TABLE = "Problems, worst first";
+const ALL_CLEAR = /^No problems All programs seen No alerts/;
 
 const SYNC_PERIOD = JSON.parse(dashboardFiles()["stalewatch-sync-period.json"] ?? "") as Dashboard;
 const DASHBOARD = JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as Dashboard;
@@ -75,40 +80,40 @@ interface Setup {
 }
 
 const SETUPS: readonly Setup[] = [
-  { name: "plain-healthy", programs: [PLAIN], firstRow: /^postgres-operator databases 0 / },
+  { name: "plain-healthy", programs: [PLAIN], firstRow: ALL_CLEAR },
   {
     name: "plain-failing",
     programs: [{ ...PLAIN, fault: "failing" }],
-    firstRow: /^postgres-operator databases Failing Controller cluster /,
+    firstRow: /^Failing postgres-operator databases Controller cluster /,
   },
   {
     name: "library-healthy",
     programs: [LIBRARY, PLAIN, ...FLUX.slice(0, 3)],
-    firstRow: /^postgres-operator databases 0 /,
+    firstRow: ALL_CLEAR,
   },
-  { name: "flux", programs: FLUX, firstRow: /^helm-controller flux-system 0 / },
+  { name: "flux", programs: FLUX, firstRow: ALL_CLEAR },
   {
     name: "flux-one-dead",
     programs: FLUX.map((program, index) => (index === 0 ? { ...program, fault: "down" } : program)),
-    firstRow: /^source-controller flux-system Down/,
+    firstRow: /^Down source-controller flux-system Every replica/,
   },
-  { name: "client-go", programs: [MANAGER], firstRow: /^kube-controller-manager kube-system 0 / },
-  { name: "fleet", programs: FLEET, firstRow: /^prod-0 database\S+ database-system Down/ },
+  { name: "client-go", programs: [MANAGER], firstRow: ALL_CLEAR },
+  { name: "fleet", programs: FLEET, firstRow: /^prod-0 Down database\S+ database-system/ },
   {
     name: "one-cluster-with-faults",
     programs: FAULTS.map((fault, index) => ({ ...LIBRARY, name: `${KINDS[index]}-operator`, fault })),
-    firstRow: /^bucket-operator shop Down/,
+    firstRow: /^Down bucket-operator shop/,
   },
   {
     name: "no-rules",
     programs: [PLAIN, { ...LIBRARY, fault: "stalled" }],
     hasRules: false,
-    firstRow: /^Stalewatch No rules Load /,
+    firstRow: /^No rules Stalewatch Load /,
   },
 ];
 
 /** Grafana leaves out a column for which no query has returned anything. */
-const HEADINGS = /^(?:(?:Cluster|Program|Namespace|Status|Cause|Queued|Wait|Errors|Restarts|Lag|Skips) )+/;
+const HEADINGS = /^(?:(?:Cluster|Status|Name|Namespace|Cause) )+/;
 
 function textOf(readings: readonly Reading[], title: string): string {
   const text = readings.find((reading) => reading.title === title)?.text ?? "";
@@ -142,22 +147,61 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     const readings = await draw(name, programs, hasRules);
     // With a cluster's name, a legend is too long for a narrow graph. The legends must still differ in what is visible.
     expect.soft(flawsOf(readings).filter((flaw) => name !== "fleet" || !flaw.includes("cuts the legend"))).toEqual([]);
-    // Without a library or the sidecar, the graph of lag and the three metrics next to it have no data.
+    // Without a library or the sidecar, the panels about caches have no data.
     expect.soft(emptyShareOf(readings)).toBeLessThanOrEqual(1 / 3);
-    expect.soft(textOf(readings, "Programs, worst first").replace(HEADINGS, "")).toMatch(firstRow);
+    expect.soft(textOf(readings, TABLE).replace(HEADINGS, "")).toMatch(firstRow);
   });
 
+  test.each([false, true])(
+    "twenty programs, broken: %s, as in the screenshots",
+    { timeout: 600_000 },
+    async (isBroken) => {
+      await using prometheus = await startHistory(
+        twentyPrograms(isBroken),
+        ruleFile(),
+        to,
+        sidecarSeries(isBroken, to),
+      );
+      const view = { prometheus: prometheus.url, to, minutes: 60 };
+      const { DRAWINGS: drawings, SCREENSHOTS: screenshots } = process.env;
+      const shown: Reading[] = [];
+      for (const name of ["controllers", "sync-period", "jobs"]) {
+        const dashboard = JSON.parse(dashboardFiles()[`stalewatch-${name}.json`] ?? "") as Dashboard;
+        const { png, readings } = await easel.draw(dashboard, view);
+        if (drawings) writeFileSync(join(drawings, `twenty-${isBroken ? "broken" : "healthy"}-${name}.png`), png);
+        if (screenshots && isBroken && name !== "jobs") writeFileSync(join(screenshots, `dashboard-${name}.png`), png);
+        shown.push(...readings);
+      }
+      expect.soft(flawsOf(shown).filter((flaw) => !flaw.includes("cuts the legend"))).toEqual([]);
+      const rows = isBroken ? PROBLEMS : [["All programs seen", "No alerts"]];
+      expect(shown.find(({ title }) => title === TABLE)).toMatchObject({ rows: rows.length, rowsInView: rows.length });
+      const cells = textOf(shown, TABLE).split(/ (?=Down|Not working|Cache stalled|Queue backlog|Failing)/);
+      for (const texts of rows)
+        expect
+          .soft(
+            cells.some((row) => texts.every((text) => row.includes(text))),
+            texts[0],
+          )
+          .toBe(true);
+      const counts = ["Programs with a problem", "Critical", "Objects failing", "Programs seen"];
+      expect(counts.map((title) => textOf(shown, title))).toEqual(
+        isBroken ? ["5", "2", "2", "20"] : ["0", "0", "0", "20"],
+      );
+    },
+  );
+
   test("links each row to its program, also in a shared scrape job", { timeout: 300_000 }, async () => {
-    const links = (await draw("flux", FLUX)).flatMap((reading) => reading.links);
+    const programs = FLUX.map((program): ModelledProgram => ({ ...program, fault: "down" }));
+    const links = (await draw("flux-dead", programs)).flatMap((reading) => reading.links);
     const filters = "&var-cluster=&var-namespace=flux-system&var-job=monitoring/flux-system&var-pod=helm-controller-.*";
     expect(links).toContainEqual(expect.stringContaining(filters));
   });
 
-  test("has no empty column on Sync period for operators without a library", { timeout: 300_000 }, async () => {
+  test("ranks operators without a library on Sync period", { timeout: 300_000 }, async () => {
     const readings = await draw("plain-sync-period", [PLAIN, MANAGER], true, SYNC_PERIOD);
     expect.soft(flawsOf(readings).filter((flaw) => !flaw.includes("cuts the legend"))).toEqual([]);
     expect(textOf(readings, "Controllers")).toMatch(
-      /^Program Namespace Controller Recommended Period .* run tune unknown /,
+      /^Program Namespace Controller Busy Wait Queued Reconciles API calls \D+ \d+% /,
     );
   });
 

@@ -107,9 +107,18 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     stale_sync_skips_total: [value("late", undefined, [SKIPS_OF_MACHINES[0], 600], "Machines wait for their Jobs")],
     store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
     requeues_total: [value("quiet", undefined, AT_LEAST_THE_BEATS, BEATS)],
-    "Programs, worst first": [
+    "Programs with a problem": [value("frozen", undefined, [1, 10], FREEZE)],
+    Critical: [value("healthy", undefined, [0, 0], "no cache is late yet")],
+    "Objects failing": [value("healthy", undefined, [0, 0], "the License hasn't been expired for an hour")],
+    "Programs seen": [value("healthy", undefined, [4, 20], "at least four programs are scraped")],
+    "Cache lag": [value("frozen", undefined, [120, 230], FREEZE)],
+    "Corrected reads": [value("quiet", undefined, [0, 600], "no reconcile reads more than a few objects")],
+    Memory: [value("quiet", /^metronome$/, [2 ** 24, 2 ** 30], "it's a small Node.js process")],
+    CPU: [value("quiet", /^metronome$/, [0, 0.5], "its worker mostly waits")],
+    Restarts: [value("quiet", /^metronome$/, [0, 0], "it never restarts")],
+    Programs: [
       // The sidecar doesn't know the workload behind a fixed URL, so its measurement has a row of its own.
-      value("frozen", /^reports Cache .*Lag$/, [120, 230], FREEZE),
+      value("frozen", /^reports .*Lag$/, [120, 230], FREEZE),
       value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],

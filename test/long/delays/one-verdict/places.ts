@@ -32,7 +32,7 @@ export interface Sample {
   readonly ownPages: Readonly<Record<string, string>>;
   readonly sidecarPage: string;
   readonly lag: readonly Cache[];
-  /** The rows of the table of programs. */
+  /** The rows of the table of problems. */
   readonly dashboard: readonly string[];
   readonly alerts: readonly Alert[];
 }
@@ -42,7 +42,7 @@ export async function takeSample({ running, sidecar, monitoring: { prometheus } 
   const ownPages: Record<string, string> = {};
   for (const [name, { page }] of Object.entries(running)) if (page) ownPages[name] = await textOfPage(page);
   const sidecarPage = await textOfPage(sidecar.urls.status);
-  const rows = await computePanel(programsPanel(), responsesOf(prometheus));
+  const rows = await computePanel(problemsPanel(), responsesOf(prometheus));
   const { data } = (await (await fetch(`${prometheus.url}/api/v1/alerts`)).json()) as { data: { alerts: Alert[] } };
   const { stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--all", "--output=json");
   const { caches } = JSON.parse(stdout) as { caches: Cache[] };
@@ -55,9 +55,9 @@ async function textOfPage(url: string): Promise<string> {
   return (await response.text()).replaceAll(/(?:<[^>]*>|\s)+/g, " ");
 }
 
-function programsPanel(): Panel {
-  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Programs, worst first");
-  if (!panel) throw new Error("no dashboard has the table of programs");
+function problemsPanel(): Panel {
+  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Problems, worst first");
+  if (!panel) throw new Error("no dashboard has the table of problems");
   return panel;
 }
 
@@ -91,7 +91,7 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
     // The cause names the cache, also if a worse problem has taken the status.
-    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| .*\b${resource} cache: `],
+    dashboard: [sample.dashboard.join("\n"), String.raw`^[^|]+ \| ${name} \| .*\b${resource} cache: `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

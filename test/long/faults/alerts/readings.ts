@@ -25,8 +25,9 @@ function each(pattern: string, titles: readonly string[]): Patterns {
 const OF_JOBS = ["Stuck", "Failed", "Late CronJobs"];
 const COUNTS = [...OF_JOBS, "Silent clusters"];
 
-const PROGRAMS = "Programs, worst first";
-const OF_LIBRARY = ["stale_sync_skips_total", "store_resource_version", "requeues_total"];
+const PROBLEMS = "Problems, worst first";
+const OF_PROGRAMS = ["Programs with a problem", "Critical", "Programs seen"];
+const OF_LIBRARY = ["stale_sync_skips_total", "Corrected reads", "store_resource_version", "requeues_total"];
 
 const WORST = "Stuck or failed";
 const FINDINGS = "Everything that is stuck or failed";
@@ -47,16 +48,19 @@ const ROWS: Patterns = {
   [FINDINGS]: String.raw`${FINDING} | \4`,
   "Failed runs of frequent work": "WORD | WORD | TEXT | Share: SHARE | Failed: COUNT | Runs: COUNT",
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
-  ...each("RATE", OF_LIBRARY),
-  [PROGRAMS]: `TEXT( | TEXT){0,3}${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Restarts: "COUNT", Lag: "TIME", Skips: "RATE" })}`,
+  ...each("(COUNT|no sidecar)( in red)?", [...OF_PROGRAMS, "Objects failing"]),
+  ...each("RATE|needs a library", OF_LIBRARY),
+  "Cache lag": "TIME( in red)?",
+  [PROBLEMS]: "TEXT( | TEXT){1,3}",
+  Programs: `TEXT( | TEXT)?${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Restarts: "COUNT", Lag: "TIME", Skips: "RATE" })}`,
   "Failing objects": "(critical|warning|pending|info)( | WORD){2,4} | For: TIME( | WORD)?",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
-  Controllers: `WORD | WORD${optional({ Recommended: "(TIME|run tune)", Period: "(TIME|off|unknown)", Wait: "TIME", Busy: "SHARE", Queued: "COUNT", Workers: "COUNT" })}`,
+  Controllers: `WORD | WORD${optional({ Busy: "SHARE", Wait: "TIME", Queued: "COUNT", Reconciles: "RATE", "API calls": "RATE", Period: "(TIME|off)", Recommended: "TIME" })}`,
   Resyncs: `WORD | WORD${optional({ Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)" })}`,
-  "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", "Late by": "TIME" })}`,
+  "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", Wait: "TIME" })}`,
   ...each("(LEGEND )?p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Requeue lateness"]),
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
@@ -70,8 +74,9 @@ const ROWS: Patterns = {
   ]),
   "Progress of cache versions": "LEGEND: RATE",
   "Versions behind the head": "LEGEND: COUNT",
-  ...each("LEGEND: SHARE", ["Share of the sync period", "Worker time", "Busy workers"]),
-  ...each("LEGEND: COUNT", ["Running and finished Jobs", "Stuck objects", "Queued objects"]),
+  ...each("LEGEND: SHARE", ["Share of the sync period", "Worker time", "Busy workers", "CPU"]),
+  ...each("LEGEND: COUNT", ["Running and finished Jobs", "Stuck objects", "Queued objects", "Restarts"]),
+  Memory: String.raw`LEGEND: [\d.]+ [MG]iB`,
   ...each("LEGEND: RATE", [
     "Skipped reconciles",
     "Failed watches and requests",
@@ -98,7 +103,7 @@ function findings(count: number, verdict: string, owner: string, finding: string
 
 /** `busy` is a percentage. */
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Recommended: TIME | Period: ${period} | Wait: TIME | Busy: ${busy}% | Queued: COUNT | Workers: 4`;
+  return `shop-operator | orders | Busy: ${busy}% | Wait: TIME | Queued: COUNT | Reconciles: RATE | API calls: RATE | Period: ${period} | Recommended: TIME`;
 }
 
 /** The whole text of each table and stat, and of some graphs. */
@@ -109,8 +114,12 @@ const HEALTHY: Patterns = {
   [FINDINGS]: "",
   "Failed runs of frequent work": "ROWS",
   ...each("", ["All stale caches", "Failing objects"]),
-  // A resync may be in the queue. Any other row has names and numbers, but no status.
-  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?(WORD( | [a-z-]+)?( | [A-Z][a-z]+: .*)?\n)+",
+  // A resync may be in the queue.
+  [PROBLEMS]: "(No problems | .*|Queue backlog | shop-operator | .*)\n",
+  Programs: among("shop-operator.*"),
+  ...each("COUNT( in red)?\n", OF_PROGRAMS),
+  "Objects failing": "0\n",
+  "Cache lag": "TIME( in red)?\n",
   Resyncs: among("shop-operator | orders | Objects: 100 | Work per resync: TIME | Period: 20 s"),
   ...each("RATE\n", OF_LIBRARY),
   CronJobs: among(
@@ -133,7 +142,7 @@ const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
+    [PROBLEMS]: `Cache ${state} | kube-controller-manager( | WORD)? | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
     "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
@@ -180,14 +189,14 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...LATE_JOBS,
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
-    [PROGRAMS]: "kube-controller-manager( | WORD)? | Not working | Lease TEXT has no leader.*\nROWS",
+    [PROBLEMS]: "Not working | kube-controller-manager( | WORD)? | Lease TEXT has no leader.*\nROWS",
     "Versions behind the head": "(?!ROWSkube-controller-manager: )ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
     "Requeue lateness": "ROWS",
     Resyncs: among("shop-operator | orders | Objects: 100 | Work per resync: TIME | Period: 1 s"),
-    [PROGRAMS]: "shop-operator | Queue backlog | Controller orders | .*\nROWS",
+    [PROBLEMS]: "Queue backlog | shop-operator | Controller orders .*\nROWS",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
   "failed nightly run": {
@@ -205,7 +214,8 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...each("(COUNT( /hour)?|none seen)\n", ["Unfinished", "Succeeded"]),
     ...each("", [WORST, "CronJobs"]),
     "Silent clusters": "1 in red\n",
-    [PROGRAMS]: among("Stalewatch | Sidecar down"),
+    [PROBLEMS]: among("Sidecar down | Stalewatch | .*"),
+    "Objects failing": "no sidecar\n",
     "Versions behind the head": "",
     // Only what covers the time range remains.
     "Are the controllers responding?": "(WORD | Response time: TEXT\n)*",
@@ -233,6 +243,8 @@ const FACTORS: Readonly<Record<string, number>> = {
   day: 86_400,
   days: 86_400,
   K: 1_000,
+  MiB: 2 ** 20,
+  GiB: 2 ** 30,
 };
 
 const WHOLE_UNITS: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600, day: 86_400 };

@@ -16,11 +16,13 @@ export async function startHistory(
   programs: readonly ModelledProgram[],
   rules: RuleFile,
   end: number,
+  others: readonly FleetSeries[] = [],
 ): Promise<Prometheus> {
   const args = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=24h"];
   const prometheus = await Prometheus.start({ args, config: { scrape_configs: [] } });
   const writer = new RemoteWriter(prometheus.url, end, OFFSETS);
   for (const program of programs) await writer.write(seriesOfProgram(program, end));
+  await writer.write(others);
   for (const rule of rules.groups.flatMap((group) => group.rules)) {
     const body = new URLSearchParams({
       query: rule.expr,

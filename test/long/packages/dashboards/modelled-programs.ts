@@ -28,6 +28,8 @@ export interface ModelledProgram {
   readonly cluster?: string;
   /** Affects its first controller. */
   readonly fault?: Fault | undefined;
+  /** Its process started when the fault begins, as after a rollout. */
+  readonly isNew?: boolean;
   /** Defaults to 30. */
   readonly minutesAgo?: number;
 }
@@ -65,10 +67,20 @@ export function seriesOfProgram(program: ModelledProgram, endSeconds: number): F
       at: (now) => (has(now, "down", "removed") ? undefined : value(now)),
     });
   };
+  add("process_start_time_seconds", {}, (now) => {
+    if (program.isNew) return age(now) >= 0 ? endSeconds + now - age(now) : undefined;
+    return endSeconds + (has(now, "crashing") ? now - (age(now) % 180) : -86_400);
+  });
+  add("process_resident_memory_bytes", {}, (now) => (30 + 4 * name.length + Math.sin(now / 300)) * 2 ** 20);
   add(
-    "process_start_time_seconds",
+    "process_cpu_seconds_total",
     {},
-    (now) => endSeconds + (has(now, "crashing") ? now - (age(now) % 180) : -86_400),
+    counter(() => name.length / 1_000),
+  );
+  add(
+    "rest_client_requests_total",
+    { code: "200", method: "GET" },
+    counter(() => name.length / 20),
   );
   add("leader_election_master_status", { name }, (now) => Number(!has(now, "no leader")));
   if (kind === "library") add("stalewatch_program_info", { program: name }, 1);
@@ -110,6 +122,11 @@ export function seriesOfProgram(program: ModelledProgram, endSeconds: number): F
       return is(now, "lagging") ? "late" : undefined;
     };
     add("requeues_total", { ...own, interval: "Poll", outcome: "fired" }, counter(results.requeue_after));
+    add(
+      "stalewatch_corrected_reads_total",
+      own,
+      counter((now) => usual(now) / 10),
+    );
     addCache(add, controller, reasonAt, age);
   }
   return all;
