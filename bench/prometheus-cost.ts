@@ -23,7 +23,7 @@ const PART_NAMES: Readonly<Record<string, string>> = {
   rules: "one evaluation of the rules",
   "day rules": "one evaluation of the rules, one cluster with 25 hours",
   "day templates": "the templates of its alerts",
-  "day table": "the table of programs, one cluster with 25 hours",
+  "day table": "the counts and the table of problems, one cluster with 25 hours",
 };
 
 type Workloads = Readonly<Record<string, readonly FleetQuery[]>>;
@@ -115,7 +115,7 @@ async function costsIn(size: FleetSize, { rules }: Mixin, ...sets: readonly Work
   return { series, costs };
 }
 
-/** Measures the rules, their templates and the table of programs in one cluster that has more than a day of history. */
+/** Measures the rules, their templates and the table of problems in one cluster that has more than a day of history. */
 async function costsAfterDay({ rules, workloads }: Mixin): Promise<Costs> {
   await using fleet = await LoadedFleet.start(ONE_CLUSTER, DAY_MINUTES);
   await fleet.addResultsOf(rules);

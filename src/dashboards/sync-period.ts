@@ -73,12 +73,12 @@ const API_CALLS = `${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0
   * on (${INSTANCE}) group_left () max by (${INSTANCE}) (${rateOf("rest_client_requests_total", CLUSTER, "code, method, host")})`;
 
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 140, grows: true },
+  { heading: "Program", label: "program", width: 133, grows: true },
   { heading: "Namespace", label: "namespace", width: 120 },
   {
     heading: "Controller",
     label: "controller",
-    width: 140,
+    width: 133,
     grows: true,
     links: [
       { title: "Show only this controller", dashboard: "sync-period", variables: { controller: "controller" } },
@@ -107,13 +107,13 @@ const controllers: PanelSpec = {
     ...NAMES,
     { heading: "Busy", width: 64, unit: "percentunit", redFrom: OVERLOADED },
     { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
-    { heading: "Queued", width: 70, unit: "short", redFrom: BACKLOG + 1 },
+    { heading: "Queued", width: 85, unit: "short", redFrom: BACKLOG + 1 },
     { heading: "Reconciles", width: 88, unit: PER_MINUTE, decimals: 0 },
     { heading: "API calls", width: 86, unit: PER_MINUTE, decimals: 0 },
     { heading: "Period", width: 70, verdicts: { 0: { color: "text", text: "off" } } },
     { heading: "Recommended", width: 115 },
   ],
-  sortBy: { Busy: "descending" },
+  sortBy: { Busy: "descending", Queued: "descending" },
 };
 
 const resyncs: PanelSpec = {

@@ -16,6 +16,15 @@ const CONTROLLER_ONLY = "--controller-only";
 
 export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   {
+    kind: "a notification for a quiet scenario",
+    reason: "StalewatchCollectorFailing now also reports a state that can't be saved.",
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS],
+    scenarios: [
+      "StalewatchCollectorFailing is on time if each save is rejected",
+      "StalewatchCollectorFailing is on time if the ConfigMap is forbidden",
+    ],
+  },
+  {
     kind: "a lost label",
     reason: "StalewatchControllerNotAnswering no longer takes `controller` from a queue that has the program's name.",
     setups: [DEFAULTS, OWNER_LABELS],
@@ -33,6 +42,13 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
       "StalewatchControllerGone fires if another workload was deleted",
       "StalewatchControllerGone fires once for two replicas",
       "StalewatchControllerGone is on time if it never returns",
+      "StalewatchControllerGone is on time if its Deployment wants a pod",
+      "StalewatchControllerGone is on time if its StatefulSet wants a pod",
+      "StalewatchControllerGone is on time if its Deployment was scaled to zero",
+      "StalewatchControllerGone is on time if its StatefulSet was scaled to zero",
+      "StalewatchControllerGone is on time if its Deployment has a pod that isn't scraped",
+      "StalewatchControllerGone is on time if its StatefulSet has a pod that isn't scraped",
+      "StalewatchControllerGone is on time if another Deployment wants a pod",
       "StalewatchControllerGone survives a restart as a new pod",
       "StalewatchControllerGone survives a restart that resets the counters",
       "StalewatchControllerGone survives a scrape gap of 8 minutes",

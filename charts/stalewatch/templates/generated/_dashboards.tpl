@@ -3476,7 +3476,14 @@ generated: {
     "panels": [
       {
         "type": "table",
-        "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Busy","desc":true}]},
+        "options": {
+          "frameIndex": 0,
+          "showHeader": true,
+          "showTypeIcons": false,
+          "footer": {"show":false,"reducer":[],"countRows":false},
+          "cellHeight": "sm",
+          "sortBy": [{"displayName":"Busy","desc":true},{"displayName":"Queued","desc":true}],
+        },
         "fieldConfig": {
           "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
           "overrides": [
@@ -3486,7 +3493,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.minWidth","value":133},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Namespace"},
@@ -3495,7 +3502,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Controller"},
               "properties": [
-                {"id":"custom.minWidth","value":140},
+                {"id":"custom.minWidth","value":133},
                 {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                 {"id":"custom.wrapText","value":true},
                 {"id":"unit","value":"string"},
@@ -3532,7 +3539,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Queued"},
               "properties": [
-                {"id":"custom.width","value":70},
+                {"id":"custom.width","value":85},
                 {"id":"custom.cellOptions","value":{"type":"color-text"}},
                 {"id":"unit","value":"short"},
                 {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":21,"color":"red"}]}},
@@ -3878,7 +3885,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.minWidth","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.minWidth","value":133},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
@@ -3887,7 +3894,7 @@ generated: {
                 {
                   "matcher": {"id":"byName","options":"Controller"},
                   "properties": [
-                    {"id":"custom.minWidth","value":140},
+                    {"id":"custom.minWidth","value":133},
                     {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                     {"id":"custom.wrapText","value":true},
                     {"id":"unit","value":"string"},
