@@ -151,6 +151,9 @@ function finding(workload: string, severity: string, message: string, cause = ""
   );
 }
 
+const status = (series: readonly Series[]): unknown[] =>
+  rowsOf(PROBLEMS, series, { rules }).map(({ Status }) => Status);
+
 const exported = (name: string): Series => steady("stalewatch_program_info", { program: name }, 1);
 
 describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, () => {
@@ -228,8 +231,6 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
   });
 
   it("says that all is well only if it has seen a program, and nothing is pending", () => {
-    const status = (series: readonly Series[]): unknown[] =>
-      rowsOf(PROBLEMS, series, { rules }).map(({ Status }) => Status);
     expect([status(plain("a")), status([]), status(plain("a", {}, errors(20)))]).toEqual([
       ["No problems"],
       [],

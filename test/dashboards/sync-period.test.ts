@@ -50,6 +50,11 @@ function resyncs(
   );
 }
 
+const start = (name: string, value: number, isScraped: (minute: number) => boolean): Series[] => {
+  const values = { process_start_time_seconds: value, workqueue_adds_total: 1 };
+  return steady({ pod: name, run: String(value), name: "orders" }, values).map((one) => ({ ...one, isScraped }));
+};
+
 function graph(title: string, series: readonly Series[]): number[][] {
   const queries = panelNamed("sync-period", title).targets.map(({ expr }) => filledIn(expr));
   return labelledResults(queries, series, NOW, NAMING_RULES).map((samples) =>
@@ -137,10 +142,6 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     ["a new pod", 1, "orders-1"],
     ["a restart in the same pod", 0, "orders-0"],
   ])("marks %s %i times", (_, marks, pod) => {
-    const start = (name: string, value: number, isScraped: (minute: number) => boolean): Series[] => {
-      const values = { process_start_time_seconds: value, workqueue_adds_total: 1 };
-      return steady({ pod: name, run: String(value), name: "orders" }, values).map((one) => ({ ...one, isScraped }));
-    };
     const series = [
       ...start("orders-0", 0, (at) => at < NOW - 1),
       ...start(pod, 60 * (NOW - 1), (at) => at >= NOW - 1),

@@ -13,15 +13,22 @@ export const AS_OF_VALUE = ' (as of {{ .Value | humanizeTimestamp | printf "%.16
 
 const NOT_CHECKED = "This can't be checked right now, so the alert stays open.";
 
+function textsOf(rule: AlertRule, overrides: Overrides): Pick<AlertRule, "summary" | "description"> {
+  const { summary, cause = "", description } = rule;
+  return {
+    summary: overrides.controllerOnly ? summary : summary + cause,
+    description: keptDuring(rule, overrides).length > 0 ? ifMeasured(description, NOT_CHECKED) : description,
+  };
+}
+
 /** Returns the annotations of an alert as Prometheus templates: its texts, the command to run next, and links. */
 export function annotationsOf(
   rule: AlertRule,
   { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
   overrides: Overrides,
 ): Readonly<Record<string, string>> {
-  const { name, summary, description, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
-  const cause = overrides.controllerOnly ? "" : (rule.cause ?? "");
-  const canBeKept = keptDuring(rule, overrides).length > 0;
+  const { name, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
+  const { summary, description } = textsOf(rule, overrides);
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
   });
@@ -33,8 +40,8 @@ export function annotationsOf(
   // Many receivers show only the summary and the description.
   const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
   return {
-    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${cause}`,
-    description: `${canBeKept ? ifMeasured(description, NOT_CHECKED) : description} Next: ${next}${links}`,
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
+    description: `${description} Next: ${next}${links}`,
     ...(status && { status_url: status }),
     ...(runbook && { runbook_url: runbook }),
     ...(grafanaUrl && {

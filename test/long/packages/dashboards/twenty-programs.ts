@@ -62,20 +62,21 @@ export function twentyPrograms(isBroken: boolean): ModelledProgram[] {
   return programs.map((program) => ({ ...program, fault: isBroken ? FAULTS[program.name] : undefined }));
 }
 
+const series = (name: string, labels: Labels, value: number, from: number = -Infinity): FleetSeries => ({
+  labels: {
+    __name__: `stalewatch_${name}`,
+    namespace: "stalewatch",
+    job: "stalewatch",
+    instance: "sidecar",
+    ...labels,
+  },
+  at: (now) => (now >= from ? value : undefined),
+});
+const problem = (name: string, labels: Labels, value: number): FleetSeries => series(name, labels, value, -1_800);
+
 /** The series of the sidecar. Its findings began half an hour before `end`. */
 export function sidecarSeries(isBroken: boolean, end: number): FleetSeries[] {
   const since = end - 1_800;
-  const series = (name: string, labels: Labels, value: number, from: number = -Infinity): FleetSeries => ({
-    labels: {
-      __name__: `stalewatch_${name}`,
-      namespace: "stalewatch",
-      job: "stalewatch",
-      instance: "sidecar",
-      ...labels,
-    },
-    at: (now) => (now >= from ? value : undefined),
-  });
-  const problem = (name: string, labels: Labels, value: number): FleetSeries => series(name, labels, value, -1_800);
   const finding = (program: string, namespace: string, severity: string, message: string): FleetSeries[] => {
     const labels = { controller: program, program, program_id: `${namespace}/${program}`, check: "no-answer" };
     return [
