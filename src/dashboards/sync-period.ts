@@ -11,7 +11,7 @@ import {
   PROCESS,
 } from "./panels.ts";
 import { exceptStandbys, highestOf, perMinute, rateOf, totalOf } from "./programs.ts";
-import { BACKLOG, QUEUE } from "./queues.ts";
+import { QUEUE } from "./queues.ts";
 import { QUEUE_WAITS, shareOfWorkers, waitForWorker, withoutWorkers, workByCause } from "./sync-period-work.ts";
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
@@ -73,12 +73,12 @@ const API_CALLS = `${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0
   * on (${INSTANCE}) group_left () max by (${INSTANCE}) (${rateOf("rest_client_requests_total", CLUSTER, "code, method, host")})`;
 
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 133, grows: true },
+  { heading: "Program", label: "program", width: 165 },
   { heading: "Namespace", label: "namespace", width: 120 },
   {
     heading: "Controller",
     label: "controller",
-    width: 133,
+    width: 170,
     grows: true,
     links: [
       { title: "Show only this controller", dashboard: "sync-period", variables: { controller: "controller" } },
@@ -99,7 +99,6 @@ const controllers: PanelSpec = {
     { name: "Period", expr: perController(gauge(PERIOD)) },
     { name: "Wait", expr: QUEUE_WAITS },
     ...[FINISHED, HANGING].flatMap(busy).map((expr) => ({ name: "Busy", expr })),
-    { name: "Queued", expr: perController(depthOf(DEPTH)) },
     { name: "Reconciles", expr: `60 * ${perController(queueRate("workqueue_work_duration_seconds_count"))}` },
     { name: "API calls", expr: `60 * ${perController(API_CALLS)}` },
   ],
@@ -107,13 +106,12 @@ const controllers: PanelSpec = {
     ...NAMES,
     { heading: "Busy", width: 64, unit: "percentunit", redFrom: OVERLOADED },
     { heading: "Wait", width: 80, redFrom: DEFAULT_MAX_WAIT_SECONDS },
-    { heading: "Queued", width: 85, unit: "short", redFrom: BACKLOG + 1 },
     { heading: "Reconciles", width: 88, unit: PER_MINUTE, decimals: 0 },
     { heading: "API calls", width: 86, unit: PER_MINUTE, decimals: 0 },
     { heading: "Period", width: 70, verdicts: { 0: { color: "text", text: "off" } } },
     { heading: "Recommended", width: 115 },
   ],
-  sortBy: { Busy: "descending", Queued: "descending" },
+  sortBy: { Busy: "descending", Wait: "descending" },
 };
 
 const resyncs: PanelSpec = {

@@ -6,6 +6,7 @@ import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";
 import { NAMING_RULES, NOW, panelNamed, rowsOf } from "./table-rows.ts";
 
+const PROGRAMS = panelNamed("controllers", "Programs");
 const LOAD = panelNamed("sync-period", "Controllers");
 const PROD = { namespace: "prod", job: "pods", instance: "a" };
 const ORDER = { controller: "order" };
@@ -61,7 +62,9 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     const series = crowded(replica({ workqueue_depth: 15, stalewatch_own_cache_state: 1 }));
     expect(rowsOf(panelNamed("controllers", "All stale caches"), series)).toHaveLength(1);
     expect(valuesIn("Skipped reconciles", series)).toEqual([6, 6, 6]);
-    expect(rowsOf(LOAD, series)[0]).toMatchObject({ Program: "orders", Namespace: "prod", Busy: 0.5, Queued: 15 });
+    const orders = { Program: "orders", Namespace: "prod" };
+    expect(rowsOf(LOAD, series)).toContainEqual(expect.objectContaining({ ...orders, Busy: 0.5 }));
+    expect(rowsOf(PROGRAMS, series)).toContainEqual(expect.objectContaining({ ...orders, Queued: 15 }));
   });
 
   it.each<[string, Series[]]>([
@@ -98,7 +101,8 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     // The shortest range that Grafana derives from the minimum step.
     const queries = targets.map(({ expr }) => filledIn(expr, "4m"));
     expect(queryResults(queries, series, NOW).flat()).toEqual(Object.values(expected));
-    expect(rowsOf(LOAD, series)).toMatchObject([{ Busy: 0.5, Queued: 30 }]);
+    expect(rowsOf(LOAD, series)).toMatchObject([{ Busy: 0.5 }]);
+    expect(rowsOf(PROGRAMS, series)).toMatchObject([{ Queued: 30 }]);
   });
 
   it("add up two replicas", () => {
@@ -110,7 +114,7 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
       ...replica({ workqueue_depth: 0 }),
       ...replica({ [LEADER]: 0, workqueue_depth: 30 }, { ...PROD, instance: "b" }),
     ];
-    expect(rowsOf(LOAD, series)).toMatchObject([{ Queued: 0 }]);
+    expect(rowsOf(PROGRAMS, series)).toMatchObject([{ Queued: 0 }]);
   });
 
   it.each([
@@ -119,6 +123,6 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     ["DynamicRoutes", 1],
   ])("give a process with the queue %s %i rows", (name, rows) => {
     const series = ["workqueue_adds_total", "workqueue_depth"].map((metric) => steady(metric, { ...PROD, name }, 1));
-    expect(rowsOf(LOAD, series)).toHaveLength(rows);
+    expect(rowsOf(PROGRAMS, series)).toHaveLength(rows);
   });
 });

@@ -79,8 +79,8 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       Objects: 400,
     });
     expect(rowsOf(table, series)).toEqual([
-      { ...both, Program: "hasty", Busy: 1, Period: 30, Recommended: 180, Queued: 70 },
-      { ...both, Program: "calm", Busy: 0.01, Period: 600, Recommended: 600, Queued: 0 },
+      { ...both, Program: "hasty", Busy: 1, Period: 30, Recommended: 180 },
+      { ...both, Program: "calm", Busy: 0.01, Period: 600, Recommended: 600 },
     ]);
   });
 

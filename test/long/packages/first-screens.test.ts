@@ -191,8 +191,8 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
   );
 
   test("links each row to its program, also in a shared scrape job", { timeout: 300_000 }, async () => {
-    const programs = FLUX.map((program): ModelledProgram => ({ ...program, fault: "down" }));
-    const links = (await draw("flux-dead", programs)).flatMap((reading) => reading.links);
+    const programs = FLUX.map((program): ModelledProgram => ({ ...program, fault: "failing" }));
+    const links = (await draw("flux-failing", programs)).flatMap((reading) => reading.links);
     const filters = "&var-cluster=&var-namespace=flux-system&var-job=monitoring/flux-system&var-pod=helm-controller-.*";
     expect(links).toContainEqual(expect.stringContaining(filters));
   });
@@ -201,7 +201,7 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     const readings = await draw("plain-sync-period", [PLAIN, MANAGER], true, SYNC_PERIOD);
     expect.soft(flawsOf(readings).filter((flaw) => !flaw.includes("cuts the legend"))).toEqual([]);
     expect(textOf(readings, "Controllers")).toMatch(
-      /^Program Namespace Controller Busy Wait Queued Reconciles API calls \D+ \d+% /,
+      /^Program Namespace Controller Busy Wait Reconciles API calls \D+ \d+% /,
     );
   });
 

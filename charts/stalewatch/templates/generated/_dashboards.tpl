@@ -3482,7 +3482,7 @@ generated: {
           "showTypeIcons": false,
           "footer": {"show":false,"reducer":[],"countRows":false},
           "cellHeight": "sm",
-          "sortBy": [{"displayName":"Busy","desc":true},{"displayName":"Queued","desc":true}],
+          "sortBy": [{"displayName":"Busy","desc":true},{"displayName":"Wait","desc":true}],
         },
         "fieldConfig": {
           "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
@@ -3493,7 +3493,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":133},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Namespace"},
@@ -3502,7 +3502,7 @@ generated: {
             {
               "matcher": {"id":"byName","options":"Controller"},
               "properties": [
-                {"id":"custom.minWidth","value":133},
+                {"id":"custom.minWidth","value":170},
                 {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                 {"id":"custom.wrapText","value":true},
                 {"id":"unit","value":"string"},
@@ -3536,15 +3536,6 @@ generated: {
                 {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]}},
               ],
             },
-            {
-              "matcher": {"id":"byName","options":"Queued"},
-              "properties": [
-                {"id":"custom.width","value":85},
-                {"id":"custom.cellOptions","value":{"type":"color-text"}},
-                {"id":"unit","value":"short"},
-                {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":21,"color":"red"}]}},
-              ],
-            },
             {"matcher":{"id":"byName","options":"Reconciles"},"properties":[{"id":"custom.width","value":88},{"id":"unit","value":"suffix:/min"},{"id":"decimals","value":0}]},
             {"matcher":{"id":"byName","options":"API calls"},"properties":[{"id":"custom.width","value":86},{"id":"unit","value":"suffix:/min"},{"id":"decimals","value":0}]},
             {
@@ -3569,7 +3560,7 @@ generated: {
             "id": "organize",
             "options": {
               "excludeByName": {"Time":true,"Value #D":true,"Value #E":true,"Value #F":true,"Value #G":true},
-              "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"namespace":2,"controller":3,"Busy":4,"Value #C":5,"Value #H":6,"Value #I":7,"Value #J":8,"Value #B":9,"Value":10,"Value #A":10},
+              "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"namespace":2,"controller":3,"Busy":4,"Value #C":5,"Value #H":6,"Value #I":7,"Value #B":8,"Value":9,"Value #A":9},
               "renameByName": {
                 "{{ $.clusterLabel }}": "Cluster",
                 "program": "Program",
@@ -3577,9 +3568,8 @@ generated: {
                 "controller": "Controller",
                 "Busy": "Busy",
                 "Value #C": "Wait",
-                "Value #H": "Queued",
-                "Value #I": "Reconciles",
-                "Value #J": "API calls",
+                "Value #H": "Reconciles",
+                "Value #I": "API calls",
                 "Value #B": "Period",
                 "Value": "Recommended",
                 "Value #A": "Recommended",
@@ -3634,20 +3624,14 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace((sum without (priority) (workqueue_depth{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}) unless on ({{ $.clusterLabel }}, namespace, job, instance) max by ({{ $.clusterLabel }}, namespace, job, instance) (leader_election_master_status{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}) == 0), \"controller\", \"$1\", \"name\", \"(.+)\"))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
+            "expr": "60 * max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]), \"controller\", \"$1\", \"name\", \"(.+)\"))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
             "refId": "H",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "60 * max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(rate(workqueue_work_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]), \"controller\", \"$1\", \"name\", \"(.+)\"))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
-            "refId": "I",
-            "instant": true,
-            "format": "table",
-          },
-          {
             "expr": "60 * max by ({{ $.clusterLabel }}, namespace, program, controller) ((label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", pod=~\"$pod\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"controller\", \"$1\", \"name\", \"(.+)\") ^ 0\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left () max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (code, method, host) (rate(rest_client_requests_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]))))\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_listed:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}\n    or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}, \"program\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}) ^ 0)",
-            "refId": "J",
+            "refId": "I",
             "instant": true,
             "format": "table",
           },
@@ -3881,11 +3865,11 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":110},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.minWidth","value":133},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
@@ -3894,7 +3878,7 @@ generated: {
                 {
                   "matcher": {"id":"byName","options":"Controller"},
                   "properties": [
-                    {"id":"custom.minWidth","value":133},
+                    {"id":"custom.minWidth","value":170},
                     {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                     {"id":"custom.wrapText","value":true},
                     {"id":"unit","value":"string"},

@@ -58,7 +58,7 @@ const ROWS: Patterns = {
   "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
-  Controllers: `WORD | WORD${optional({ Busy: "SHARE", Wait: "TIME", Queued: "COUNT", Reconciles: "RATE", "API calls": "RATE", Period: "(TIME|off)", Recommended: "TIME" })}`,
+  Controllers: `WORD | WORD${optional({ Busy: "SHARE", Wait: "TIME", Reconciles: "RATE", "API calls": "RATE", Period: "(TIME|off)", Recommended: "TIME" })}`,
   Resyncs: `WORD | WORD${optional({ Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)" })}`,
   "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", Wait: "TIME" })}`,
   ...each("(LEGEND )?p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Requeue lateness"]),
@@ -103,7 +103,7 @@ function findings(count: number, verdict: string, owner: string, finding: string
 
 /** `busy` is a percentage. */
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Busy: ${busy}% | Wait: TIME | Queued: COUNT | Reconciles: RATE | API calls: RATE | Period: ${period} | Recommended: TIME`;
+  return `shop-operator | orders | Busy: ${busy}% | Wait: TIME | Reconciles: RATE | API calls: RATE | Period: ${period} | Recommended: TIME`;
 }
 
 /** The whole text of each table and stat, and of some graphs. */
