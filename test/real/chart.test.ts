@@ -190,7 +190,12 @@ describeReal(
       const any = { serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {} };
       await addPrometheus(cluster, "a", { ...stackSpec("a"), ruleSelector: { matchLabels: { role: "alerts" } } });
       await addPrometheus(cluster, "b", stackSpec("b"));
-      await addPrometheus(cluster, "c", { ...any, arbitraryFSAccessThroughSMs: { deny: true } });
+      await addPrometheus(cluster, "c", {
+        ...any,
+        ruleSelector: {},
+        ruleNamespaceSelector: {},
+        arbitraryFSAccessThroughSMs: { deny: true },
+      });
       await addPrometheus(cluster, "d", { ...any, serviceMonitorNamespaceSelector: { matchLabels: { a: "b" } } });
       await addPrometheus(cluster, "e", {});
       const agent = { ...any, serviceAccountName: "agent", serviceMonitorSelector: { matchExpressions: expressions } };
