@@ -1,6 +1,6 @@
 import type { MixinSettings } from "../settings.ts";
-import type { AlertRule } from "./definition.ts";
-import { ifMeasured } from "./kept-alerts.ts";
+import type { AlertRule, Overrides } from "./definition.ts";
+import { ifMeasured, keptDuring } from "./kept-alerts.ts";
 
 /** The addresses to which alerts link, without a final slash. A link is absent if its address is. */
 export interface AlertLinks extends Pick<MixinSettings, "statusUrl"> {
@@ -13,13 +13,22 @@ export const AS_OF_VALUE = ' (as of {{ .Value | humanizeTimestamp | printf "%.16
 
 const NOT_CHECKED = "This can't be checked right now, so the alert stays open.";
 
+function textsOf(rule: AlertRule, overrides: Overrides): Pick<AlertRule, "summary" | "description"> {
+  const { summary, cause = "", description } = rule;
+  return {
+    summary: overrides.controllerOnly ? summary : summary + cause,
+    description: keptDuring(rule, overrides).length > 0 ? ifMeasured(description, NOT_CHECKED) : description,
+  };
+}
+
 /** Returns the annotations of an alert as Prometheus templates: its texts, the command to run next, and links. */
 export function annotationsOf(
   rule: AlertRule,
   { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
-  canBeKept: boolean,
+  overrides: Overrides,
 ): Readonly<Record<string, string>> {
-  const { name, summary, description, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
+  const { name, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
+  const { summary, description } = textsOf(rule, overrides);
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
   });
@@ -32,7 +41,7 @@ export function annotationsOf(
   const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
   return {
     summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
-    description: `${canBeKept ? ifMeasured(description, NOT_CHECKED) : description} Next: ${next}${links}`,
+    description: `${description} Next: ${next}${links}`,
     ...(status && { status_url: status }),
     ...(runbook && { runbook_url: runbook }),
     ...(grafanaUrl && {
