@@ -98,9 +98,9 @@ export class PendingWrites<T extends KubeObject> {
       case "stored":
         return this.#stored(write, outcome.resource, outcome.object);
       case "versioned":
+        return this.#ignores(outcome.metadata) ? NONE : this.#changed(write, outcome.metadata);
       case "scaled":
-        write.key = keyOf(outcome.metadata);
-        return this.#add(write, this.#changeOf(outcome.metadata, this.#selected.holdsAll));
+        return this.#changed(write, outcome.metadata);
       case "removed":
         return this.#removed(write, outcome.removed);
       case "absent":
@@ -186,7 +186,7 @@ export class PendingWrites<T extends KubeObject> {
     const key = (write.key = keyOf(metadata));
     const effect = this.#selected.effectOf(resource, object);
     const isShown = this.results.stored(write, key, effect, object);
-    if (effect === "unselected" && !this.#mayHold(key)) return NONE;
+    if ((effect === "unselected" && !this.#mayHold(key)) || this.#ignores(metadata)) return NONE;
     const isSelected = effect === "stored" || (effect !== "unselected" && !this.#options.scope.fieldSelector);
     const change = this.#changeOf(metadata, isSelected);
     // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
@@ -207,6 +207,16 @@ export class PendingWrites<T extends KubeObject> {
     return { version: "", isShownBy, isCertain: true };
   }
 
+  #changed(write: OwnWrite, metadata: Metadata): readonly OwnWrite[] {
+    write.key = keyOf(metadata);
+    return this.#add(write, this.#changeOf(metadata, this.#selected.holdsAll));
+  }
+
+  /** Whether the cache gets no event for this state of an object. */
+  #ignores(metadata: Metadata): boolean {
+    return this.#selected.excludes(metadata) && !this.#mayHold(keyOf(metadata));
+  }
+
   #mayHold(key: string): boolean {
     return this.#latestByKey.has(key) || this.#cached(key) !== undefined;
   }
@@ -220,7 +230,7 @@ export class PendingWrites<T extends KubeObject> {
 
   #deletedInCollection(request: OwnWrite, metadata: Metadata): readonly OwnWrite[] {
     const key = keyOf(metadata);
-    if (!this.#selected.matchesLabels(metadata.labels) && !this.#mayHold(key)) return NONE;
+    if (this.#ignores(metadata)) return NONE;
     // The absence of an object proves its deletion only in a cache that has seen the object.
     const arrival = deletionOf(metadata.uid, "terminating", metadata.resourceVersion);
     const isCertain = this.#selected.holdsAll || this.#cached(key) !== undefined;

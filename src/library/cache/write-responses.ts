@@ -7,7 +7,6 @@ import {
   type DeepReadonly,
   type FieldRequirement,
   type KubeObject,
-  type LabelMatcher,
   parseFieldSelector,
   parseLabelSelector,
   type Resource,
@@ -20,7 +19,8 @@ export type WriteEffect = "stored" | "unselected" | "removed" | "unknown";
 export interface CacheSelection {
   /** The cache has no selectors. */
   readonly holdsAll: boolean;
-  readonly matchesLabels: LabelMatcher;
+  /** Whether the labels or the name already rule an object out. */
+  excludes(metadata: DeepReadonly<KubeObject>["metadata"]): boolean;
   /** `written` may be another version of the cached type. */
   effectOf(written: Resource, response: KubeObject): WriteEffect;
 }
@@ -47,7 +47,10 @@ export function selectionOf(cached: Resource, scope: Scope): CacheSelection {
     if (matches.has(false)) return "unselected";
     return matches.has(undefined) || !(isSameVersion || cached.metadataOnly) ? "unknown" : "stored";
   };
-  return { holdsAll: !scope.labelSelector && !scope.fieldSelector, matchesLabels, effectOf };
+  const excludes: CacheSelection["excludes"] = (metadata) =>
+    !matchesLabels(metadata.labels) ||
+    fields.some((field) => field.path === "metadata.name" && (metadata.name === field.value) !== (field.op === "="));
+  return { holdsAll: !scope.labelSelector && !scope.fieldSelector, excludes, effectOf };
 }
 
 export function isBound(pod: DeepReadonly<KubeObject> | undefined): boolean {

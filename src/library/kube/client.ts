@@ -217,7 +217,12 @@ export class KubeClient implements LiveReader, Writer {
   ): Promise<Live<T> | undefined> {
     requireArguments("delete", resource, ref);
     const request = {
-      ...jsonRequest("DELETE", objectPath(resource, ref), subjectOf("delete", resource, ref), deleteBody(options)),
+      ...jsonRequest(
+        "DELETE",
+        objectPath(resource, ref),
+        subjectOf("delete", resource, ref),
+        deleteBody(resource, options),
+      ),
       signal: options.signal,
       beforeSend: options.beforeSend,
     };
@@ -240,7 +245,7 @@ export class KubeClient implements LiveReader, Writer {
     requireNamespace(resource, namespace);
     const path = withQuery(collectionPath(resource, namespace), { labelSelector, fieldSelector });
     const subject = subjectOf("deletecollection", resource, { namespace });
-    const request = jsonRequest("DELETE", path, subject, deleteBody(options));
+    const request = jsonRequest("DELETE", path, subject, deleteBody(resource, options));
     // The response to a retry would lack the objects that the first attempt deleted.
     const list = await this.#send({ ...request, isIdempotent: false, signal, beforeSend });
     const items = isRecord(list) ? list["items"] : undefined;

@@ -164,10 +164,12 @@ export function patchBody(patch: Patch, resourceVersion: string | undefined): Pa
   return { body: { ...patch.body, metadata: { ...metadata, resourceVersion } }, contentType, isIdempotent: true };
 }
 
-export function deleteBody(options: DeleteOptions): object {
+const ORPHANING_TYPES: ReadonlySet<string> = new Set(["batch/jobs", "/replicationcontrollers"]);
+
+export function deleteBody({ group, resource }: Resource, options: DeleteOptions): object {
   const { uid, resourceVersion, gracePeriodSeconds, dryRun } = options;
-  // Without a policy, the API server leaves the pods of a Job running.
-  const { propagationPolicy = "Background" } = options;
+  // Without a policy, the API server leaves their pods running. Other types get none, because it would override an `orphan` finalizer.
+  const { propagationPolicy = ORPHANING_TYPES.has(`${group}/${resource}`) ? "Background" : undefined } = options;
   return {
     apiVersion: "v1",
     kind: "DeleteOptions",

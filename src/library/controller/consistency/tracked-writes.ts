@@ -34,7 +34,7 @@ export interface Author {
   lostResponse?(): void;
 }
 
-export interface TrackedWrite<R> extends Pick<ForeignWrite, "verb" | "ref"> {
+export interface TrackedWrite<R> extends Pick<ForeignWrite, "verb" | "resource" | "ref"> {
   readonly caches: readonly Informer[];
   readonly author: Author;
   readonly env: Env;
@@ -75,7 +75,10 @@ export async function trackWrite<R>(write: TrackedWrite<R>): Promise<R> {
     if (attempts > 1 || (attempts === 1 && (!isRejection(error) || verb === "deletecollection"))) {
       author.lostResponse?.();
       answer(() => ({ type: "unknown" }));
-    } else if (verb === "delete" && isNotFound(error)) answer(() => ({ type: "absent" }));
+    } else if (verb === "delete" && isNotFound(error)) {
+      // In another version, it may only mean that this version isn't served.
+      answer((cache) => (cache.resource.version === write.resource.version ? { type: "absent" } : undefined));
+    }
     throw error;
   } finally {
     for (const { cache, row } of sent) cache.pendingWrites.finish(row);
@@ -174,6 +177,7 @@ export class TrackedWriter implements Writer {
     const { namespace, name } = ref;
     return trackWrite({
       verb,
+      resource,
       ref: { ...(resource.namespaced && namespace && { namespace }), ...(name && { name }) },
       caches: this.#process.cachesOf(resource).map(({ cache }) => cache),
       author: this.#author,
