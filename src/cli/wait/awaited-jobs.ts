@@ -80,14 +80,15 @@ export class AwaitedJobs {
   }
 
   /**
-   * From now on, only the Jobs that were created during the command count, except for a CronJob's scheduled runs.
-   * `existing` has the selected Jobs from a live read, because the watch may be behind.
+   * From now on, only the Jobs that were created during the command count, except for a CronJob's scheduled runs, those
+   * of someone else, and those that were deleted unfinished. `existing` has the selected Jobs from a live read, because
+   * the watch may be behind.
    */
-  closeSelection(existing: readonly DeepReadonly<Job>[]): void {
-    this.#phase = "without command";
+  closeSelection(existing: readonly DeepReadonly<Job>[], isForeign: (job: DeepReadonly<Job>) => boolean): void {
     this.#isSelected = () => false;
-    for (const job of existing) if (!this.isOlderThanCommand(job)) this.#include(job);
-    for (const { name, job } of this.list()) if (job && isScheduledRun(job)) this.#jobs.delete(name);
+    this.commandHasEnded(existing.filter((job) => !this.isOlderThanCommand(job)));
+    for (const { name, job } of this.list())
+      if (job && (isScheduledRun(job) || isForeign(job))) this.#jobs.delete(name);
   }
 
   #include(job: DeepReadonly<Job>): void {

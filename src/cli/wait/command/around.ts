@@ -20,7 +20,7 @@ import type { Child } from "./child.ts";
 import type { CommandTarget } from "./connection.ts";
 import { catchesSigterm, stepsAfterFailure } from "./helm.ts";
 import { type JobReport, type KubectlCall, reportAboutJob } from "./kubectl.ts";
-import { isOfRelease, otherPartyOf } from "./ownership.ts";
+import { isOfOtherRelease, isOfRelease, otherPartyOf } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
 
 /**
@@ -197,7 +197,8 @@ class CommandWait {
 
   /** Waits for the selected Jobs that the command created. It may have created none, which is how a user allows for an optional Job. */
   async #awaitSelectedJobs(child: Child, labelSelector: string): Promise<number> {
-    this.#awaited.closeSelection(await findJobs({ labelSelector }, this.#request, this.#context));
+    const existing = await findJobs({ labelSelector }, this.#request, this.#context);
+    this.#awaited.closeSelection(existing, (job) => isOfOtherRelease(job, this.#command.helm));
     const jobs = this.#awaited.list();
     this.#noteIfNone(jobs, child);
     return jobs.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;

@@ -38,12 +38,17 @@ export function otherPartyOf(state: JobState, helm: HelmCall | undefined): strin
   return Object.entries(TOOL_MARKS).find(([mark]) => (labels?.[mark] ?? annotations?.[mark]) !== undefined)?.[1];
 }
 
+export function isOfOtherRelease(job: JobState["job"], helm: HelmCall | undefined): boolean {
+  const release = releaseOf({ job, pods: [] });
+  return release !== undefined && release !== (helm?.release ?? release);
+}
+
 export function isOfRelease(state: JobState, helm: HelmCall | undefined): boolean {
   return helm?.release !== undefined && releaseOf(state) === helm.release;
 }
 
 /** Hooks lack Helm's annotation, and some charts label only the pod template. */
-function releaseOf({ job, pods }: JobState): string | undefined {
+function releaseOf({ job, pods }: { readonly job?: JobState["job"] } & Pick<JobState, "pods">): string | undefined {
   return job && (job.metadata.annotations?.[RELEASE_ANNOTATION] ?? releaseLabelIn([job, ...pods.slice(0, 1)]));
 }
 

@@ -370,6 +370,20 @@ describe("waiting around a command", () => {
       },
     );
 
+    it.each([
+      ["billing", false, 0],
+      ["shop", true, 0],
+      ["shop", false, "waiting"],
+    ])("with -l, an unfinished Job of release %s (deleted: %s) gives %s", async (release, isDeleted, result) => {
+      const wait = await around(UPGRADE, { names: [], selector: "team=a" });
+      addJob(cluster, "a", { metadata: { labels: { team: "a", ...instance(release).labels } } });
+      await wait.after(2 * SECOND);
+      if (isDeleted) cluster.objects.delete(resources.jobs, "a");
+      await wait.after(2 * SECOND);
+      wait.child.exit(0);
+      expect(await wait.after(5 * SECOND)).toBe(result);
+    });
+
     it("succeeds if the command creates no Job that -l selects", async () => {
       const wait = await apply({ names: [], selector: "team=a" });
       addJob(cluster, "other");
