@@ -39,7 +39,7 @@ async function timesIn(
   namespace: string,
   signal: AbortSignal,
 ): Promise<{ readonly renewals: readonly number[]; readonly dateMs: number }> {
-  const { headers, body } = await transport.exchange({
+  const { status, headers, body } = await transport.exchange({
     method: "GET",
     path: `/apis/coordination.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/leases?limit=${MAX_LEASES}`,
     headers: { accept: "application/json" },
@@ -52,6 +52,7 @@ async function timesIn(
     renewals: recordsIn(specs).map(({ renewTime }) =>
       typeof renewTime === "string" ? Date.parse(renewTime) : Number.NaN,
     ),
-    dateMs: Date.parse(headers["date"] ?? ""),
+    // A refusal may come from a proxy, which has a clock of its own.
+    dateMs: status === 200 ? Date.parse(headers["date"] ?? "") : Number.NaN,
   };
 }

@@ -7,7 +7,7 @@ const HOUR = 3_600_000;
 /** The virtual clock has the true time. `local` and `server` say how far the other two are off. */
 function rig(local: number) {
   const truth = new VirtualClock();
-  const off = { local, server: 0, status: 200, strays: 0 };
+  const off = { local, server: 0, status: 200, strays: 0, leaseStatus: 200 };
   /** The ages of the Leases, by namespace. */
   const leases: Record<string, readonly number[]> = {};
   const seen = { lists: 0, warnings: [] as unknown[] };
@@ -19,7 +19,7 @@ function rig(local: number) {
         spec: { renewTime: new Date(truth.now() - age) },
       }));
       return {
-        status: off.status,
+        status: namespace ? off.leaseStatus : off.status,
         headers: { date: new Date(truth.now() + off.server + (namespace ? 0 : off.strays)).toUTCString() },
         body: (async function* () {
           yield Buffer.from(JSON.stringify({ items }));
@@ -126,6 +126,13 @@ test("doesn't go back in time for one old response, even without a Lease", async
   off.strays = -HOUR;
   await respond();
   expect([error(), seen.warnings]).toEqual([0, []]);
+});
+
+test("doesn't take the time of a refusal as evidence", async () => {
+  const { off, seen, respond } = rig(0);
+  Object.assign(off, { strays: 600_000, leaseStatus: 403 });
+  await respond();
+  expect(seen.warnings).toHaveLength(1);
 });
 
 test("lists no Leases for a difference of under a minute", async () => {
