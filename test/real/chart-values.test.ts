@@ -186,6 +186,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     const [onCall] = objects.find(({ kind }) => kind === "AlertmanagerConfig")?.["spec"].receivers ?? [];
     const summary = expect.stringContaining(".Annotations.summary");
     expect(onCall.slackConfigs).toMatchObject([{ text: summary, fallback: summary, sendResolved: true }, own]);
+    expect(onCall.slackConfigs.map((config) => "mrkdwnIn" in config)).toEqual([true, false]);
   });
 
   test.each([[[]], [["--is-upgrade"]]])("yield the rules for a receiver without a lookup, with %j", async (flags) => {

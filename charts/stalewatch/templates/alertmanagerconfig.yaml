@@ -6,7 +6,9 @@
 {{- $receiver := deepCopy . }}
 {{- /* Alertmanager's own Slack message has no text. */}}
 {{- range $receiver.slackConfigs }}
-  {{- $_ := merge . ($.Files.Get "slack.yaml" | fromYaml) }}
+  {{- $templates := $.Files.Get "slack.yaml" | fromYaml }}
+  {{- /* Our text is plain and begins with its own title, but the user's may not. */}}
+  {{- $_ := merge . (ternary (omit $templates "mrkdwnIn" "title") $templates (hasKey . "text")) }}
   {{- /* merge would replace false. */}}
   {{- if not (hasKey . "sendResolved") }}{{ $_ := set . "sendResolved" true }}{{ end }}
 {{- end }}
