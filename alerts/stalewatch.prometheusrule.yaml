@@ -368,10 +368,9 @@ spec:
               )
               unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
               or -2 * ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
-                and on (cluster) (
-                  last_over_time(cluster:stalewatch_internal_behind:group[3m])
-                  or cluster:stalewatch_internal_unwatched:group
-                )
+                and on (cluster) cluster:stalewatch_internal_unwatched:group
+              or -2 * ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
+                and on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
                 unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 2m
@@ -1157,8 +1156,10 @@ spec:
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
               $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
               $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range printf `topk(1,
-              stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"})` (or $labels.cluster "")
-              (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1" .Labels.message }}{{ end }}
+              stalewatch_controller_finding_info{cluster=%q, program_id=%q, check="no-answer"} unless on (controller,
+              check) stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, severity="info"})` (or
+              $labels.cluster "") (or $labels.program_id "") (or $labels.cluster "") | query }}: {{ reReplaceAll "(.*?):
+              (.*)" "$2. $1" .Labels.message }}{{ end }}
             description: >-
               {{ if ne $value -2.0 }}{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the
               affected objects have no effect until a retry succeeds.{{ else }}This can't be checked right now, so the
@@ -1242,9 +1243,13 @@ spec:
                 unless on (cluster) max_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[10m] offset 5m) == 1
               )
               or -2 * ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-                and on (cluster) (
-                  last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
-                  or last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+              or -2 * ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+                and on (cluster, program_id) (
+                  instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                  unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
+                    stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
                 )
                 unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
@@ -1334,10 +1339,10 @@ spec:
               unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
               unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
               or -2 * ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
-                and on (cluster) (
-                  last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
-                  or last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m])
-                )
+                and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
+                unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+              or -2 * ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
+                and on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
                 unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 15m

@@ -27,24 +27,26 @@ const BEHIND = "cluster:stalewatch_internal_behind:group";
 const FAULT = "cluster:stalewatch_internal_api_fault:group";
 export const DAY_LONG_FAULT = "cluster:stalewatch_internal_day_long_fault:count";
 
+type ClusterHold = Hold & { readonly fault: string };
+
 /** Watches need a backoff and a scrape to show that they have recovered. The range also bridges a lost scrape. */
-function untilRecovered(record: string): Required<Hold> {
+function untilRecovered(record: string): ClusterHold {
   const series = `last_over_time(${record}[3m])`;
   return { on: "cluster", series, fault: series };
 }
 
 /** For what the sidecar measures, which it can't do while it is cut off. */
-export const SIDECAR_CUT_OFF: Required<Hold> = untilRecovered(CUT_OFF);
+export const SIDECAR_CUT_OFF: ClusterHold = untilRecovered(CUT_OFF);
 /** For the sidecar's own watches. */
 export const OWN_JOB_CUT_OFF: Hold = {
   on: JOB,
   series: `(${UNREACHABLE} and on (cluster) ${SIDECAR_CUT_OFF.series})`,
-  fault: SIDECAR_CUT_OFF.fault,
+  keepsMatches: true,
 };
 /** Its value is the time at which the outage began. */
-export const CLUSTER_CUT_OFF: Required<Hold> = untilRecovered(OUTAGE);
+export const CLUSTER_CUT_OFF: ClusterHold = untilRecovered(OUTAGE);
 /** For what follows from caches, all of which follow the API server's. */
-export const CLUSTER_BEHIND: Required<Hold> = untilRecovered(BEHIND);
+export const CLUSTER_BEHIND: ClusterHold = untilRecovered(BEHIND);
 /** Either of the last two. Most alerts about a program need just this. */
 export const API_SERVER_FAULT: Hold = untilRecovered(FAULT);
 

@@ -32,6 +32,9 @@ export function knownCause(check: string = "no-answer"): string {
   return `{{ range ${lookUp(`topk(1, ${MESSAGES}{cluster=%q, program_id=%q, check="${check}"})`)} }}: ${CAUSE_FIRST}{{ end }}`;
 }
 
+/** Only a finding that alerts too, because a remark is more likely about another of the program's controllers. */
+export const ALERTING_CAUSE: string = `{{ range ${lookUp(`topk(1, ${MESSAGES}{cluster=%q, program_id=%q, check="no-answer"} unless on (controller, check) ${FINDING}{cluster=%q, severity="info"})`)} }}: ${CAUSE_FIRST}{{ end }}`;
+
 const MESSAGES_OF_PROGRAM: string = lookUp(
   `time() * group by (message) (${MESSAGES}{cluster=%q, program=%q, check="no-answer"} unless on (controller, check) ${FINDING}{cluster=%q, severity="info"})`,
 );

@@ -2,7 +2,7 @@ import { THROTTLED_SHARE } from "../../library/tuning/index.ts";
 import { INSTANCE, LEADER, queueAsController, RECONCILES, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
 import { API_SERVER_FAULT } from "./api-server-faults.ts";
-import { DIAGNOSE, knownCause } from "./controller-findings.ts";
+import { ALERTING_CAUSE, DIAGNOSE, knownCause } from "./controller-findings.ts";
 import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, SAME_CONTROLLER, withProgram } from "./identity.ts";
@@ -155,7 +155,7 @@ unless on (${SAME_CONTROLLER})
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or every reconcile is failing",
   why: "The share excludes conflicts that a retry resolves. If the program doesn't count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s apart, so the second condition looks back an extra 4 minutes.",
   summary: `${NAME} keeps failing`,
-  cause: knownCause(),
+  cause: ALERTING_CAUSE,
   description:
     "{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds.",
   next: "Find the error in its log.",

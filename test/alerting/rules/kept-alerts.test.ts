@@ -63,6 +63,16 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     "ApiServerStale 22-56",
     "WatchLagging 12-76",
   ],
+  "a repair of something that a stale API server doesn't hold back": [
+    pod(
+      "a",
+      [0, Infinity],
+      { ...watchCache, from: 20 },
+      { ...stuck({ check: "quota-exceeded", cause: "quota shop/cpu" }), until: 30 },
+    ),
+    "ApiServerStale 22-",
+    "JobsBlocked 7-40",
+  ],
   "an alert whose problem ends meanwhile": [
     [...staleFor(20, 50), ...lateWatch(30)],
     "ApiServerStale 22-56",
@@ -84,7 +94,9 @@ function only(...names: readonly string[]): RuleFile {
 
 it("can keep each alert that a fault of the API server holds back", () => {
   const held = alerts.filter(({ heldBy }) => heldBy);
-  expect(held.filter(({ kept, heldBy }) => !kept || !heldBy?.some(({ fault }) => fault))).toEqual([]);
+  expect(
+    held.filter(({ kept, heldBy }) => !kept || !heldBy?.some(({ fault, keepsMatches }) => fault ?? keepsMatches)),
+  ).toEqual([]);
 });
 
 describe.skipIf(promtoolMissing).each([
