@@ -10,7 +10,7 @@ export type Metadata = DeepReadonly<KubeObject>["metadata"];
 type WriteState = "sent" | "unknown" | "answered" | "shown" | "seen";
 
 /** What a cache must contain to have a write. */
-export interface Arrival {
+export interface WriteArrival {
   /** The resourceVersion that it must reach, or "". */
   readonly version: string;
   /** For a response without a new version: whether what the cache has under the key reflects the write. */
@@ -29,7 +29,7 @@ export interface OwnWrite {
   key: string | undefined;
   /** When the response arrived (monotonic time). The write was committed before that, so its age never overstates the lag. */
   at: number;
-  arrival: Arrival;
+  arrival: WriteArrival;
   /** The reconciled objects that the gate may hold back for it. */
   holders: readonly Holder[];
   /** The UID that reads showed under the key when it was sent. */
@@ -60,7 +60,7 @@ export type WriteOutcome =
 type DeletionStage = "terminating" | "finalized" | "gone";
 
 /** A cache has a deletion once it lacks that UID, or shows it at that stage. */
-export function deletionOf(uid: string, stage: DeletionStage, version: string = ""): Arrival {
+export function deletionOf(uid: string, stage: DeletionStage, version: string = ""): WriteArrival {
   const isShownBy = (cached: DeepReadonly<KubeObject> | undefined): boolean => {
     if (cached?.metadata.uid !== uid) return true;
     const { deletionTimestamp, finalizers } = cached.metadata;

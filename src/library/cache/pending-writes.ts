@@ -7,11 +7,18 @@ import {
   type RemovedObject,
   type Resource,
 } from "../kube/index.ts";
-import { type Arrival, deletionOf, type Holder, type Metadata, type OwnWrite, type WriteOutcome } from "./own-write.ts";
+import {
+  type WriteArrival,
+  deletionOf,
+  type Holder,
+  type Metadata,
+  type OwnWrite,
+  type WriteOutcome,
+} from "./own-write.ts";
 import { type CacheSelection, isBound, selectionOf } from "./write-responses.ts";
 import { MAX_PENDING_WRITES, type ReadObject, WriteResults, type WriteResultsOptions } from "./write-results.ts";
 
-const NO_ARRIVAL: Arrival = { version: "", isCertain: false };
+const NO_ARRIVAL: WriteArrival = { version: "", isCertain: false };
 const NONE: readonly OwnWrite[] = [];
 
 /**
@@ -198,7 +205,7 @@ export class PendingWrites<T extends KubeObject> {
   }
 
   /** Whatever the selectors are, an object that the cache has is either updated or removed. */
-  #changeOf(metadata: Metadata, isSelected: boolean): Arrival {
+  #changeOf(metadata: Metadata, isSelected: boolean): WriteArrival {
     const { resourceVersion: version } = metadata;
     if (isSelected || !this.#cached(keyOf(metadata))) return { version, isCertain: isSelected };
     // An earlier event may remove it, and then this write has none.
@@ -244,7 +251,7 @@ export class PendingWrites<T extends KubeObject> {
     return [write];
   }
 
-  #add(write: OwnWrite, arrival: Arrival, isShown: boolean = false): readonly OwnWrite[] {
+  #add(write: OwnWrite, arrival: WriteArrival, isShown: boolean = false): readonly OwnWrite[] {
     // Until the cache has an object that we've just created, its absence proves nothing.
     const earlier = this.#latestByKey.get(write.key)?.arrival;
     const follows = earlier?.isCertain && earlier.version && !arrival.version;
@@ -283,7 +290,7 @@ export class PendingWrites<T extends KubeObject> {
 }
 
 /** For a write to an object that reads don't show yet, if the response has neither its UID nor a version. */
-function neverShown(): Arrival {
+function neverShown(): WriteArrival {
   return { ...NO_ARRIVAL, isShownBy: () => false };
 }
 

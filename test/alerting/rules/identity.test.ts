@@ -326,4 +326,20 @@ describe.skipIf(promtoolMissing)("a program's name and id", () => {
       source: expect.stringMatching(/ is down$/),
     });
   });
+
+  it.each([
+    ["warning", /keeps failing: it may not list Secrets/],
+    ["info", /keeps failing$/],
+  ])("only quote a finding for failing reconciles if it alerts too: %s", (severity, summary) => {
+    const finding = noAnswer("helm", severity, 5);
+    const message = "No response: it may not list Secrets";
+    const cause = series("stalewatch_controller_finding_info", { ...finding.labels, severity: "", message }, 1);
+    const own = pod(HELM);
+    const labels = { ...own[0].labels, result: "error" };
+    const errors = series("controller_runtime_reconcile_total", labels, 30, 0);
+    const rendered = renderedAlerts(ruleFile(), [sidecar, finding, cause, errors, ...own], {
+      StalewatchReconcileErrors: 40,
+    });
+    expect(rendered.map((alert) => alert.summary)).toEqual([expect.stringMatching(summary)]);
+  });
 });

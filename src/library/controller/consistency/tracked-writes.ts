@@ -91,7 +91,7 @@ function isRejection(error: unknown): boolean {
   return error instanceof ApiError && error.status >= 400 && error.status < 500;
 }
 
-interface Target extends Pick<ForeignWrite, "verb" | "resource"> {
+interface WriteTarget extends Pick<ForeignWrite, "verb" | "resource"> {
   readonly ref: { readonly namespace?: string | undefined; readonly name?: string | undefined } | undefined;
 }
 
@@ -167,7 +167,7 @@ export class TrackedWriter implements Writer {
   }
 
   #track<R, W extends WriteOptions>(
-    { verb, resource, ref }: Target,
+    { verb, resource, ref }: WriteTarget,
     options: W | undefined,
     send: (options: W | undefined) => Promise<R>,
     outcomeOf: (response: R) => WriteOutcome = (response) => storedOutcome(resource, response as KubeObject),
