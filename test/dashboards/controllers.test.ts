@@ -169,7 +169,9 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
     ];
     expect(shown("Queued objects", series)).toEqual(["stalewatch: orders queue: 3"]);
     expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
-    expect(rowsOf(panelNamed("sync-period", "Controllers"), withQueues(series))).toMatchObject([{ Queued: 3 }]);
+    const work = series.slice(1).map(({ labels }) => steady("workqueue_work_duration_seconds_count", labels, 6));
+    const rows = rowsOf(panelNamed("sync-period", "Controllers"), withQueues([...series, ...work]));
+    expect(rows).toMatchObject([{ Controller: "orders" }]);
   });
 });
 

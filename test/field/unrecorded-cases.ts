@@ -41,7 +41,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     problem: "A controller acts on a cache that does not yet show its own delete.",
     related: {
       file: "test/library/controller/consistency/unconfirmed-writes.test.ts",
-      name: "blocks the next reconcile until the cache no longer contains the object",
+      name: "holds the next reconcile for a quarter of a second",
     },
   },
   {
