@@ -2,7 +2,9 @@ package stalewatch
 
 import (
 	"context"
+	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -94,18 +96,25 @@ func TestAnInformerWithoutItsFirstListHasNeverSynced(t *testing.T) {
 }
 
 func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
-	o := start(t, setup{limits: limits{wait: 0, doubt: 0, check: 10 * time.Millisecond}})
+	// A relist would bring the write before we look at the metrics.
+	var holdsLists atomic.Bool
+	wrap := func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(request *http.Request) (*http.Response, error) {
+			for request.Method == http.MethodGet && holdsLists.Load() && request.Context().Err() == nil {
+				time.Sleep(time.Millisecond)
+			}
+			return next.RoundTrip(request)
+		})
+	}
+	o := start(t, setup{limits: limits{wait: 0, doubt: 0, check: 10 * time.Millisecond}, wrap: wrap})
 	for _, state := range []string{stateLagging, stateStalled, stateNeverSynced} {
 		o.expectMetric(0, "stalewatch_own_cache_state", state)
 	}
 	o.expectMetric(1, "stalewatch_own_cache_state", stateOK)
 	o.hold()
 	o.must(o.createChild(context.Background()))
+	holdsLists.Store(true)
 	followed := o.informer()
-	// A relist would bring the write before we look at the metrics.
-	followed.progress.mu.Lock()
-	followed.progress.relistedAt = time.Now()
-	followed.progress.mu.Unlock()
 	o.eventually("the write is overdue", func() bool {
 		followed.mu.Lock()
 		defer followed.mu.Unlock()
@@ -121,6 +130,7 @@ func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
 	if seconds := o.metric("stalewatch_cache_missing_write_seconds"); seconds < 3600 {
 		t.Error("the lag is", seconds)
 	}
+	holdsLists.Store(false)
 	o.release()
 	o.eventually("the cache is fresh", func() bool { return o.metric("stalewatch_own_cache_state", stateOK) == 1 })
 	o.expectMetric(0, "stalewatch_cache_missing_write_seconds")
