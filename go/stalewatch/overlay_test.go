@@ -356,13 +356,13 @@ func TestAReadWithNothingPendingAllocatesNothingMore(t *testing.T) {
 	o.expectEmptyOverlay()
 	covered := &coveredCache{Cache: emptyCache{}, cluster: clusterOf(o.manager)}
 	object, list := &corev1.ConfigMap{}, &corev1.ConfigMapList{}
-	allocations := testing.AllocsPerRun(1000, func() {
-		_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
-		_ = covered.List(context.Background(), list)
+	// The count is that of the whole process, so a busy moment elsewhere can add to it.
+	o.eventually("a Get and a List allocate nothing", func() bool {
+		return testing.AllocsPerRun(1000, func() {
+			_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
+			_ = covered.List(context.Background(), list)
+		}) == 0
 	})
-	if allocations != 0 {
-		t.Errorf("a Get and a List allocate %v times", allocations)
-	}
 }
 
 type emptyCache struct{ cache.Cache }
