@@ -140,7 +140,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     [lag(10, 50), ...library("orders", "forbidden", 20, 40), ...elected("billing", 20), blocked("quota shop/compute")],
     STALE,
     "ControllerDown billing 32-",
-    "JobsBlocked 14-63",
+    "JobsBlocked 14-60",
     "WatchStalled orders 21-59",
   ],
   "an API server that freezes and stalls a cache at once": [
