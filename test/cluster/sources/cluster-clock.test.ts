@@ -8,7 +8,8 @@ const HOUR = 3_600_000;
 function rig(local: number) {
   const truth = new VirtualClock();
   const off = { local, server: 0, status: 200, strays: 0, leaseStatus: 200 };
-  /** The ages of the Leases, by namespace. */
+  const start = truth.now();
+  /** The ages of the Leases, by namespace. Those that are an hour old aren't being renewed. */
   const leases: Record<string, readonly number[]> = {};
   const seen = { lists: 0, warnings: [] as unknown[] };
   const transport: Transport = {
@@ -16,7 +17,7 @@ function rig(local: number) {
       const [, namespace] = /namespaces\/(.+)\/leases/.exec(path) ?? [];
       if (namespace) seen.lists++;
       const items = (leases[namespace ?? ""] ?? []).map((age) => ({
-        spec: { renewTime: new Date(truth.now() - age) },
+        spec: { renewTime: new Date((age < HOUR ? truth.now() : start) - age) },
       }));
       return {
         status: namespace ? off.leaseStatus : off.status,
@@ -97,11 +98,20 @@ test.each([
   const { truth, off, leases, seen, error, respond } = rig(local);
   off.server = server;
   Object.assign(leases, ages);
-  await Promise.all([respond(), respond()].map((response) => response.then(() => expect(error()).toBeLessThan(1_000))));
+  const errors = Promise.all([respond().then(error), respond().then(error)]);
   await truth.advance(HOUR);
+  expect(Math.max(...(await errors))).toBeLessThan(1_000);
   await respond();
   expect(error()).toBeLessThan(1_000);
-  expect(seen).toEqual({ lists: "shop" in ages ? 2 : 1, warnings: [] });
+  expect(seen).toEqual({ lists: 1 + Number("shop" in ages) + Number(server > 0), warnings: [] });
+});
+
+test("doesn't let an expired Lease confirm a local clock that is just as far behind", async () => {
+  const { truth, leases, seen, error, respond } = rig(-HOUR);
+  leases["kube-system"] = [HOUR];
+  await Promise.all([respond(), truth.advance(3_000)]);
+  expect(error()).toBeLessThan(1_000);
+  expect(seen.warnings).toHaveLength(1);
 });
 
 test("uses the header without a fresh Lease, warns once, and looks again later", async () => {
@@ -117,7 +127,7 @@ test("uses the header without a fresh Lease, warns once, and looks again later",
   expect(seen.warnings).toEqual([{ localClock: expect.stringMatching(/^60[01]s behind$/) as string }]);
   leases["kube-system"] = [2_000];
   await truth.advance(600_000);
-  await respond();
+  await Promise.all([respond(), truth.advance(3_000)]);
   expect(error()).toBe(0);
 });
 
