@@ -356,12 +356,12 @@ groups:
               ) ^ 0
               or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
             )
-            unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
+            unless on (cluster, cause) (
+              (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
+              unless on (cluster, cause) ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
+            )
             or -2 * ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
               and on (cluster) cluster:stalewatch_internal_unwatched:group
-            or -2 * ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}
-              and on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m]))
-              unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
           )
         for: 2m
         keep_firing_for: 10m
@@ -1221,9 +1221,12 @@ groups:
             )
             unless on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
             unless on (cluster, program_id) (
-              instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
-              unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
-                stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
+              (
+                instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
+                unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
+                  stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
+              )
+              unless on (cluster, program_id) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
             )
             unless on (cluster) (
               stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
@@ -1232,13 +1235,6 @@ groups:
             )
             or -2 * ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
               and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
-              unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
-            or -2 * ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-              and on (cluster, program_id) (
-                instance:stalewatch_internal_program:info and on (cluster) last_over_time(cluster:stalewatch_internal_behind:group[3m])
-                unless on (cluster, program_id) (instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance)
-                  stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
-              )
               unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
           )
         for: 1m
@@ -1325,12 +1321,12 @@ groups:
                 * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
             unless on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
-            unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
+            unless on (cluster, namespace, job) (
+              (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
+              unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
+            )
             or -2 * ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
               and on (cluster) last_over_time(cluster:stalewatch_internal_api_fault:group[3m])
-              unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
-            or -2 * ALERTS{alertname="StalewatchWatchFailing", alertstate="firing"}
-              and on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_cut_off:timestamp[3m]))
               unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
           )
         for: 15m

@@ -9,6 +9,7 @@ import { parseDuration } from "../../library/base/index.ts";
 import { WATCH_CACHE } from "../../library/status/index.ts";
 import { JOB } from "../definitions.ts";
 import { STALE_INFO } from "../own-staleness.ts";
+import { promql } from "../promql.ts";
 import type { AlertRule, Hold, Overrides, Records } from "./definition.ts";
 import { last } from "./lost-scrapes.ts";
 
@@ -41,7 +42,7 @@ export const SIDECAR_CUT_OFF: ClusterHold = untilRecovered(CUT_OFF);
 export const OWN_JOB_CUT_OFF: Hold = {
   on: JOB,
   series: `(${UNREACHABLE} and on (cluster) ${SIDECAR_CUT_OFF.series})`,
-  keepsMatches: true,
+  sparesFiring: true,
 };
 /** Its value is the time at which the outage began. */
 export const CLUSTER_CUT_OFF: ClusterHold = untilRecovered(OUTAGE);
@@ -68,12 +69,19 @@ function outsideParentheses(expr: string): string {
   return shorter === expr ? expr : outsideParentheses(shorter);
 }
 
+/** Selects a rule's own alerts that are firing. `matcher` narrows them. */
+export function firingAlerts(name: AlertRule["name"], matcher?: string): string {
+  return `ALERTS{alertname="${name}", alertstate="firing"${matcher ? `, ${matcher}` : ""}}`;
+}
+
 /** Returns the expression of an alert without the series that are held back. */
-export function withHolds(expr: string, holds: readonly Hold[]): string {
+export function withHolds(name: AlertRule["name"], expr: string, holds: readonly Hold[]): string {
   // `or` binds less tightly than `unless`.
   const operand =
     holds.length > 0 && /\bor\b/.test(outsideParentheses(expr)) ? `(\n  ${expr.replaceAll("\n", "\n  ")}\n)` : expr;
-  return [operand, ...holds.map(({ on, series }) => `unless on (${on}) ${series}`)].join("\n");
+  const held = ({ on, series, sparesFiring }: Hold): string =>
+    sparesFiring ? promql`(\n  ${series}\n  unless on (${on}) ${firingAlerts(name)}\n)` : series;
+  return [operand, ...holds.map((hold) => `unless on (${hold.on}) ${held(hold)}`)].join("\n");
 }
 
 /**

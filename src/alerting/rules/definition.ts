@@ -26,8 +26,8 @@ export interface Hold {
   readonly series: string;
   /** Has a series for each cluster with the fault behind this hold. An alert that is already firing is kept while it lasts. */
   readonly fault?: string;
-  /** Instead of `fault`, for a hold that spares some alerts of the cluster: it only keeps those that it matches. */
-  readonly keepsMatches?: true;
+  /** Instead of `fault`, if the alert's expression still works during the fault: the hold spares an alert that is already firing. */
+  readonly sparesFiring?: true;
 }
 
 /** What it takes to keep an alert firing while its problem can't be checked. See kept-alerts.ts. */

@@ -7,8 +7,8 @@
 // An inhibition can't do this, because Alertmanager never sends the resolution of an inhibited alert.
 import { ownerLabelName } from "../../cluster/findings/index.ts";
 import { promql } from "../promql.ts";
-import { DAY_LONG_FAULT } from "./api-server-faults.ts";
-import type { AlertRule, Hold, Overrides, RuleGroup } from "./definition.ts";
+import { DAY_LONG_FAULT, firingAlerts } from "./api-server-faults.ts";
+import type { AlertRule, Overrides, RuleGroup } from "./definition.ts";
 import { recent } from "./lost-scrapes.ts";
 
 export const WATCHED = "cluster:stalewatch_internal_watched:group";
@@ -22,12 +22,10 @@ export function ifMeasured(text: string, otherwise: string = ""): string {
   return `{{ if ne $value ${KEPT}.0 }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
 }
 
-/** Returns the series during which a firing alert is kept, and how they match it. There are none without a sidecar. */
-export function keptDuring({ kept, heldBy = [] }: AlertRule, { controllerOnly }: Overrides): readonly Hold[] {
+/** Returns the series of the clusters in which a firing alert is kept. There are none without a sidecar. */
+export function keptDuring({ kept, heldBy = [] }: AlertRule, { controllerOnly }: Overrides): readonly string[] {
   if (!kept || controllerOnly) return [];
-  const faults = [...new Set(heldBy.flatMap(({ fault }) => fault ?? [])), ...(kept.needsSidecar ? [UNWATCHED] : [])];
-  const series = faults.length > 1 ? promql`(\n  ${faults.join("\nor ")}\n)` : faults.join("");
-  return [...(series ? [{ on: "cluster", series }] : []), ...heldBy.filter(({ keepsMatches }) => keepsMatches)];
+  return [...new Set(heldBy.flatMap(({ fault }) => fault ?? [])), ...(kept.needsSidecar ? [UNWATCHED] : [])];
 }
 
 /** Adds the kept alerts to the expression of a rule. */
@@ -36,15 +34,13 @@ export function withKept(expr: string, rule: AlertRule, overrides: Overrides): s
   if (!rule.kept || during.length === 0) return expr;
   const { labels, hasOwnerLabels, only } = rule.kept;
   const owners = hasOwnerLabels ? (overrides.ownerLabels ?? []).map(ownerLabelName) : [];
-  const matchers = [`alertname="${rule.name}"`, 'alertstate="firing"', ...(only ? [only] : [])].join(", ");
-  const clauses = during.map(({ on, series }) => {
-    const limit = series === UNWATCHED ? "" : `\nunless on (cluster) ${DAY_LONG_FAULT}`;
-    return promql`or ${KEPT} * ALERTS{${matchers}}
-  and on (${on}) ${series + limit}`;
-  });
+  const series = during.length > 1 ? promql`(\n  ${during.join("\nor ")}\n)` : during.join("");
+  const limit = series === UNWATCHED ? "" : `\nunless on (cluster) ${DAY_LONG_FAULT}`;
+  const kept = promql`or ${KEPT} * ${firingAlerts(rule.name, only)}
+  and on (cluster) ${series + limit}`;
   return promql`max by (${[labels, ...owners].join(", ")}) (
   ${expr}
-  ${clauses.join("\n")}
+  ${kept}
 )`;
 }
 

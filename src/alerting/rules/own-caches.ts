@@ -83,7 +83,7 @@ const PROGRAM_BEHIND: Hold = {
   unless on (cluster, program_id) (${NAMES} and on (${INSTANCE})
     ${STALE_INFO}{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"})
 )`,
-  keepsMatches: true,
+  sparesFiring: true,
 };
 
 /** It also covers `never_synced`, because a restart turns a stalled cache into that state while the fault is the same. */

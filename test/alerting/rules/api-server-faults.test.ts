@@ -141,7 +141,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     STALE,
     "ControllerDown billing 32-",
     "JobsBlocked 14-60",
-    "WatchStalled orders 21-59",
+    "WatchStalled orders 21-46",
   ],
   "an API server that freezes and stalls a cache at once": [
     [lag(10, 50), { ...watchCacheLag, value: 61, from: 10, until: 50 }, ...library("orders", "silent", 10, 50)],
@@ -154,7 +154,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   "a missing permission just as the API server freezes": [
     [lag(10, 50), { ...watchCacheLag, from: 10, until: 50 }, ...library("orders", "forbidden", 10, 50)],
     STALE,
-    "WatchStalled orders 16-59",
+    "WatchStalled orders 16-56",
   ],
   "a short lag while an alert waits": [[lag(13, 15), ...library("orders", "late", 10, 99)], "WatchLagging orders 17-"],
 };

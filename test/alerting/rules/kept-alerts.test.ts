@@ -95,7 +95,7 @@ function only(...names: readonly string[]): RuleFile {
 it("can keep each alert that a fault of the API server holds back", () => {
   const held = alerts.filter(({ heldBy }) => heldBy);
   expect(
-    held.filter(({ kept, heldBy }) => !kept || !heldBy?.some(({ fault, keepsMatches }) => fault ?? keepsMatches)),
+    held.filter(({ kept, heldBy }) => !kept || !heldBy?.some(({ fault, sparesFiring }) => fault ?? sparesFiring)),
   ).toEqual([]);
 });
 
