@@ -47,17 +47,19 @@ describeReal("the ServiceMonitor of a controller", [...clusterTools, "kubectl", 
     return new URL(metrics).host;
   }
 
-  /** Returns what the ServiceMonitor describes, with the token of the account that the manifest binds. */
+  /** Returns what the ServiceMonitor describes, with the token in the Secret that it names. */
   async function scrapeSettings(): Promise<object> {
-    const [monitor, binding] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8"));
-    const [[endpoint], [account]] = [monitor?.["spec"].endpoints, binding?.["subjects"]] as [[Json], [Json]];
-    await cluster.raw.post("/api/v1/namespaces", { metadata: { name: account["namespace"] } });
+    const [monitor] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8"));
+    const [endpoint] = monitor?.["spec"].endpoints as [Json];
+    const { name, key } = endpoint["authorization"].credentials;
+    const secret = `/api/v1/namespaces/backup-controller/secrets/${name}`;
+    const token = await eventually("it has a token", async () => (await cluster.raw.get(secret))["data"]?.[key], WAIT);
     return {
       scrape_interval: "3s",
       scrape_timeout: "3s",
       scheme: endpoint["scheme"],
       tls_config: { insecure_skip_verify: endpoint["tlsConfig"].insecureSkipVerify },
-      authorization: { credentials: await cluster.serviceAccountToken(account["namespace"], account["name"], 3_600) },
+      authorization: { credentials: atob(token) },
     };
   }
 
