@@ -113,8 +113,9 @@ export class Controllers {
     return programStates(this.#source.leases().items, this.followed.workloads);
   }
 
-  /** Whether no controller can have a finding. Much cheaper than a report. */
+  /** Whether no problem is known, and no controller can have a finding. Much cheaper than a report. */
   isQuiet(): boolean {
+    if (!this.#objectProblems.isEmpty || !this.#controllerProblems.isEmpty) return false;
     const now = this.#source.now();
     if (this.#source.digests.unreadable().some((one) => failedWebhookOf(one))) return false;
     const { items, knownUntil = now } = this.#source.leases();

@@ -17,10 +17,6 @@ export class ProblemTable {
     return problems;
   }
 
-  get isEmpty(): boolean {
-    return this.#kinds.values().every(({ problems }) => problems.isEmpty);
-  }
-
   save(): readonly SavedProblem[] {
     return [...this.#kinds].flatMap(([name, { problems, format }]) =>
       problems.all().flatMap((problem) => (problem.state === "expired" ? [] : toSaved(name, problem, format))),
