@@ -66,7 +66,10 @@ export class CredentialPlugin {
   }
 
   async #run(limitMs: number | undefined): Promise<Credential> {
-    const { interactiveMode = "IfAvailable" } = this.#exec;
+    const { command, interactiveMode = "IfAvailable" } = this.#exec;
+    // Loaded on demand, because it needs the YAML parser.
+    const refusal = await (await import("./kuberc.ts")).whyForbidden(command);
+    if (refusal) throw this.#failure(refusal, "correct that file, or use another user");
     const isInteractive = interactiveMode !== "Never" && isatty(STDIN);
     if (interactiveMode === "Always" && !isInteractive) {
       throw this.#failure("needs a terminal", "run this command on a terminal, or use another user");

@@ -72,7 +72,7 @@ function defaultFiles(options: LoadClusterOptions, serviceAccount: string): read
 }
 
 /** A container may run as a user who has neither HOME nor an entry in /etc/passwd. Its home is then the root. */
-function homeFolder(): string {
+export function homeFolder(): string {
   try {
     return homedir();
   } catch {

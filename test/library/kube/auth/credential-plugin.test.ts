@@ -1,8 +1,9 @@
 import { once } from "node:events";
-import { chmodSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { basename, dirname } from "node:path";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { type Cluster, KubeClient, loadCluster } from "../../../../src/library/kube/index.ts";
 import { certificate, key, LoopbackServer, sendJson } from "../loopback-server.ts";
 import { type Recorded, recordingEnv } from "../recording-env.ts";
@@ -23,6 +24,7 @@ beforeEach(async () => {
   server = await LoopbackServer.start(sendsVersion, { tls: true });
 });
 afterEach(async () => {
+  vi.unstubAllEnvs();
   await cluster?.close();
   await server[Symbol.asyncDispose]();
   files[Symbol.dispose]();
@@ -177,4 +179,31 @@ it("may be next to the kubeconfig", async () => {
 it("needs a terminal if its interactiveMode is Always", async () => {
   const client = await clientFor(print('{ token: "t" }'), { interactiveMode: "Always" });
   await expect(client.serverVersion()).rejects.toThrow(/needs a terminal/);
+});
+
+const allowing = (entry: object) => ({ credentialPluginPolicy: "Allowlist", credentialPluginAllowlist: [entry] });
+
+it.each([
+  ["no policy", { aliases: [] }, {}, undefined],
+  ["AllowAll", { credentialPluginPolicy: "AllowAll" }, {}, undefined],
+  ["its path in the list", allowing({ command: process.execPath }), {}, undefined],
+  ["its name in the list", allowing({ name: basename(process.execPath) }), {}, undefined],
+  ["KUBERC=off", { credentialPluginPolicy: "DenyAll" }, { KUBERC: "off" }, undefined],
+  ["KUBECTL_KUBERC=false", { credentialPluginPolicy: "DenyAll" }, { KUBECTL_KUBERC: "false" }, undefined],
+  ["DenyAll", { credentialPluginPolicy: "DenyAll" }, {}, "isn't allowed"],
+  ["a namesake in the list", allowing({ command: `/opt/${basename(process.execPath)}` }), {}, "isn't allowed"],
+  ["a list without its policy", { credentialPluginAllowlist: [{ command: "aws" }] }, {}, "isn't allowed"],
+  ["a misspelled policy", { credentialPluginPolicy: "denyall" }, {}, "isn't allowed"],
+  ["broken YAML", "credentialPluginPolicy: [", {}, "isn't YAML"],
+  ["a KUBERC that names no file", {}, { KUBERC: "/no/kuberc" }, "can't be checked against /no/kuberc"],
+])("follows a kuberc with %s", async (_, kuberc, variables, refusal) => {
+  mkdirSync(`${files.directory}/.kube`);
+  files.write(".kube/kuberc", typeof kuberc === "string" ? kuberc : JSON.stringify(kuberc));
+  const all = { HOME: files.directory, PATH: dirname(process.execPath), KUBERC: "", ...variables };
+  for (const [name, value] of Object.entries(all)) vi.stubEnv(name, value);
+  const mark = `${files.directory}/ran`;
+  const client = await clientFor(`fs.writeFileSync(${JSON.stringify(mark)}, ""); ${print('{ token: "t" }')}`);
+  const outcome = await client.serverVersion().then(() => undefined, String);
+  expect(outcome).toEqual(refusal && expect.stringContaining(refusal));
+  expect(existsSync(mark)).toBe(!refusal);
 });
