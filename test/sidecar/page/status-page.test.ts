@@ -553,9 +553,6 @@ describe("the event stream", () => {
       return JSON.stringify(problem).replaceAll(/\b(job-0|n|name)\b/g, "NAME");
     });
     expect(new Set(withoutName).size).toBe(1);
-    // After a rollback to 0.9.0, they arrive unpacked.
-    const plain = monitorLayout.findings?.unpack(fields) ?? {};
-    expect(monitorLayout.findings?.unpack(plain).findings?.problems).toEqual(problems);
   });
 
   // Without a socket, because the size of its buffers depends on the machine.

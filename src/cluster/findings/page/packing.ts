@@ -4,7 +4,7 @@ import type { FindingsState, PageFindings, PageProblem } from "./problems.ts";
 type PackedProblem = readonly [name: string, parts: readonly string[]];
 
 interface PackedFindings extends PageFindings {
-  readonly packedProblems?: readonly PackedProblem[];
+  readonly packedProblems: readonly PackedProblem[];
 }
 
 /** Returns the state in the form in which the browser receives it. */
@@ -17,11 +17,11 @@ export function packFindings<S extends FindingsState>(state: S): S {
   return { ...state, findings };
 }
 
-/** Reverses `packFindings` for the fields of one event. An open page outlives a rollback, and 0.9.0 doesn't pack the worst problems. */
+/** Reverses `packFindings` for the fields of one event. */
 export function unpackFindings<S extends FindingsState>(fields: Partial<S>): Partial<S> {
   if (!fields.findings) return fields;
-  const { problems, packedProblems = [], ...others }: PackedFindings = fields.findings;
-  return { ...fields, findings: { ...others, problems: [...problems, ...packedProblems.map(unpack)] } };
+  const { packedProblems, ...others } = fields.findings as PackedFindings;
+  return { ...fields, findings: { ...others, problems: packedProblems.map(unpack) } };
 }
 
 function pack(problem: PageProblem): PackedProblem {

@@ -190,17 +190,7 @@ function typeIn(json: unknown): ProfiledType {
   }
 }
 
-/**
- * Converts a digest to its stored form. A denial gets its own field, because 0.3.0 drops any digest whose `refusal` has
- * a cause that it doesn't know.
- */
-export function storedDigest(digest: Digest): object {
-  if (digest.refusal?.cause !== "denied") return digest;
-  const { refusal: denial, ...others } = digest;
-  return { ...others, denial };
-}
-
-/** Reverses `storedDigest`. Release 0.4.0 wrote a denial into `refusal`, which needs no change. */
+/** Releases 0.5.0 to 0.10.0 stored a denial in a field of its own. */
 function withDenialAsRefusal(json: unknown): unknown {
   if (!isRecord(json) || json["denial"] === undefined) return json;
   const { denial: refusal, ...others } = json;
@@ -243,9 +233,7 @@ function digestIn(json: unknown): Digest {
   return json as unknown as Digest;
 }
 
-/**
- * The fields to validate for each cause of a refusal. Store a new cause in a separate field, as `storedDigest` does.
- */
+/** The fields to validate for each cause of a refusal. */
 const REFUSALS: Readonly<Record<ApiRefusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
   denied: { rule: "string", account: "string?" },

@@ -13,7 +13,7 @@ import {
   resourceName,
   type Scope,
 } from "../../../library/kube/index.ts";
-import { type Digest, digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import type { ObjectLimit } from "../discovered/exclusions.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
 import { LinkReader } from "../links/link-reader.ts";
@@ -21,7 +21,7 @@ import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
 import { StatusSchemas } from "../status-schemas.ts";
 import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
-import { RECORDED_ORIGINS, storedDigest } from "./digest-lines.ts";
+import { RECORDED_ORIGINS } from "./digest-lines.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
@@ -138,8 +138,7 @@ function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Sco
   const scope = { resource: resourceName(type), ...omitUndefined({ namespace }) };
   return {
     // An undecodable object wasn't reduced to a digest and still has its annotations, so only record its UID.
-    recorded: (object) =>
-      isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : storedDigest(object as Digest),
+    recorded: (object) => (isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : object),
     list: ({ undecodable }, pages) => file.writeList("DIGESTS", { ...scope, undecodable, object: {} }, pages),
     event(change, fields) {
       if (change === "ADDED" && type.profile.replicas !== undefined) linkReader.noteWorkload();

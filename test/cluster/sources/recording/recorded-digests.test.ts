@@ -124,7 +124,7 @@ describe("the controllers in a recording", () => {
     expect(notes.filter((note) => note.includes("widgets"))).toHaveLength(isForbidden ? 1 : 0);
   });
 
-  it.each(["list", "event"])("keep a denial from a %s in a field that 0.3.0 ignores", async (source) => {
+  it.each(["list", "event"])("keep a denial from a %s, and read it as 0.10.0 stored it", async (source) => {
     await using cluster = await clusterWithWidgets();
     const message =
       'configmaps "a" is forbidden: cannot set blockOwnerDeletion if an ownerReference refers to a resource';
@@ -139,13 +139,12 @@ describe("the controllers in a recording", () => {
       await cluster.settle({ advance: 600_000 });
     });
     const text = readFileSync(path, "utf8");
-    expect(text).toContain('"denial":{"cause":"denied"');
-    expect(text).not.toContain('"refusal"');
+    expect(text).toContain('"refusal":{"cause":"denied"');
 
     const shown = await reportAt(path);
     expect(JSON.stringify(shown)).toContain("finalizers");
-    const asOf040 = fileOf(text.replaceAll('"denial":', '"refusal":'), "0.4.0.ndjson");
-    expect(await reportAt(asOf040)).toEqual(shown);
+    const released = fileOf(text.replaceAll('"refusal":', '"denial":'), "0.10.0.ndjson");
+    expect(await reportAt(released)).toEqual(shown);
   });
 
   it("include a type that is installed later, and end with the recording", async () => {
