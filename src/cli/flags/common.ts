@@ -14,7 +14,7 @@ export interface KubeconfigSettings {
 
 export const kubeconfigFlags: Flags<KubeconfigSettings> = inGroup("Connection", {
   kubeconfig: flag("--kubeconfig FILE", "path to the kubeconfig file", text, {
-    defaultHelp: "KUBECONFIG, the pod's service account or ~/.kube/config",
+    defaultHelp: "KUBECONFIG, ~/.kube/config or the pod's service account",
   }),
   context: flag("--context NAME", "kubeconfig context", text, { defaultHelp: "the current context" }),
 });
