@@ -2,8 +2,9 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
+import { parse } from "yaml";
 import { codeBlocks, read } from "../../docs/markdown.ts";
-import { CHART, helm, kubectl, objectsOf } from "../../real/chart/tools.ts";
+import { CHART, helm, kubectl, objectsOf, run } from "../../real/chart/tools.ts";
 import { eventually, type Json, pause } from "../../real/harness/index.ts";
 import { crane, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
@@ -15,6 +16,7 @@ import { clusterApi } from "./operators/cluster-api.ts";
 import { sealedSecrets } from "./operators/sealed-secrets.ts";
 
 const POLLING = { timeout: 6 * 60_000, interval: 5_000 };
+const RELEASED_COMMIT = "4f579440";
 const PROMETHEUS = "/api/v1/namespaces/monitoring/pods/prometheus-stack-0:9090/proxy/api/v1";
 
 // On the shared node, the faults of other suites would raise alerts, and chart-lifecycle needs a cluster without Prometheus Operator.
@@ -227,3 +229,35 @@ test("the PodMonitors that doctor prints get two plain operators scraped, one wi
   await apply(node(), [...objectsOf(token.replaceAll("NAMESPACE", clusterApi.namespace)), ...monitors]);
   await expect.poll(doctor, POLLING).toMatch(/^ok +operators /m);
 });
+
+test("the sidecar is still scraped after an upgrade from 0.10.0, without Prometheus's own token", async () => {
+  const released = join(node().directory, "stalewatch-0.10.0.tgz");
+  await run("git", "archive", `--output=${released}`, "--prefix=stalewatch/", `${RELEASED_COMMIT}:${CHART}`);
+  const image = `--set=image.repository=${REGISTRIES.working}/stalewatch,image.tag=test`;
+  await inRelease("uninstall", "stalewatch", "--wait");
+  await inRelease("install", "stalewatch", released, image, "--wait");
+  await expect.poll(sendsOwnToken, POLLING).toBe(true);
+  await untilNextScrape();
+
+  await inRelease("upgrade", "stalewatch", CHART, "--reset-then-reuse-values", "--wait");
+  await expect.poll(sendsOwnToken, POLLING).toBe(false);
+  await untilNextScrape();
+});
+
+async function sidecarTargets(): Promise<Json[]> {
+  const { activeTargets } = (await node().raw.get(`${PROMETHEUS}/targets?state=active`))["data"];
+  return activeTargets.filter(({ labels }: Json) => labels.namespace === "stalewatch");
+}
+
+async function sendsOwnToken(): Promise<boolean | undefined> {
+  const config = parse((await node().raw.get(`${PROMETHEUS}/status/config`))["data"].yaml);
+  const job = config.scrape_configs?.find(({ job_name }: Json) => job_name.includes("/stalewatch/"));
+  return job && job.authorization.credentials_file !== undefined;
+}
+
+async function untilNextScrape(): Promise<void> {
+  const now = Date.now();
+  const health = async (): Promise<string[]> =>
+    (await sidecarTargets()).filter(({ lastScrape }) => Date.parse(lastScrape) > now).map((one) => one["health"]);
+  await expect.poll(health, POLLING).toEqual(["up"]);
+}
