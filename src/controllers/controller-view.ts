@@ -15,6 +15,7 @@ import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";
 import { assess, findingAt, rateLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
+import type { ReadyTimes } from "./delays/ready-times.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { controllerFinding, silencedUntil, timeText, worstOf } from "./diagnoses/problem.ts";
 import { conversionProblem } from "./diagnoses/unreadable-type.ts";
@@ -30,6 +31,7 @@ import { withObservations } from "./observations.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
+  readonly readyTimes: ReadyTimes;
   readonly keptCauses: KeptCauses;
   /** Returns the stopped controller on which an object depends. */
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
@@ -44,7 +46,7 @@ interface ViewContext extends QueryContext {
 export function controllerViews(
   rows: readonly ControllerRow[],
   query: QueryContext,
-  history: Pick<ViewContext, "times" | "keptCauses">,
+  history: Pick<ViewContext, "times" | "readyTimes" | "keptCauses">,
 ): readonly ControllerView[] {
   const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
   const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): ControllerRow | undefined =>
@@ -101,6 +103,9 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
   // Don't let an info finding hide the fact that the controller can't be checked.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
+  const readiness = byType.flatMap(
+    ({ controller, waits: { type } }) => (controller === type.controller && context.readyTimes.view(type)) || [],
+  );
   return {
     name,
     program,
@@ -125,6 +130,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
       const durations = account.view();
       return durations ? { interval, ...durations } : [];
     }),
+    ...(readiness.length > 0 && { readiness: readiness.sort((a, b) => b.usuallySeconds - a.usuallySeconds) }),
     finding: isShown ? controllerFinding(name, program, worst) : null,
     ...log,
     evidence: [

@@ -125,7 +125,7 @@ export class Controllers {
   #views(context: QueryContext): readonly ControllerView[] {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
     const unreadable = this.#source.digests.unreadable();
-    const history = { times: this.followed.times, keptCauses: this.#keptCauses };
+    const history = { times: this.followed.times, readyTimes: this.followed.readyTimes, keptCauses: this.#keptCauses };
     const views = controllerViews(buildRows(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
     return views;

@@ -122,6 +122,15 @@ export const runLatenessSeconds: MetricDefinition<"controller" | "interval"> = {
   stability: "ALPHA",
 };
 
+export const readySeconds: MetricDefinition<"resource" | "object_kind"> = {
+  name: "stalewatch_object_time_to_ready_seconds",
+  type: "histogram",
+  help: "Time from when a custom object was created or its spec changed until it was ready at that generation. Only measured if a watch delivered both.",
+  labels: { resource: "open", object_kind: "open" },
+  buckets: [1, 5, 15, 30, 60, 120, 300, 900, 1_800, 3_600],
+  stability: "ALPHA",
+};
+
 export const controllerMetrics: readonly MetricDefinition[] = [
   observedGenerationDelaySeconds,
   jobStartDelaySeconds,
@@ -136,5 +145,6 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   removedInfo,
   responseSeconds,
   runLatenessSeconds,
+  readySeconds,
   ...failingMetrics,
 ];

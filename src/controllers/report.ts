@@ -86,6 +86,8 @@ export interface ControllerView {
   readonly response: (DurationsView & { readonly usuallySeconds: number }) | null;
   /** The time from when a periodic run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];
+  /** How long its objects take to become ready, slowest type first. Missing until one has been measured. */
+  readonly readiness?: readonly ReadinessView[];
   readonly finding: ControllerFinding | null;
   /** Set only without a finding: when the controller gets one, unless it reconciles before. */
   readonly findingAt?: string;
@@ -98,6 +100,14 @@ export interface ControllerView {
 }
 
 export type StatusAndWhy = Pick<ControllerView, "status" | "why">;
+
+export interface ReadinessView {
+  readonly kind: string;
+  readonly resource: string;
+  readonly count: number;
+  /** The median of the last 1,000 measurements. */
+  readonly usuallySeconds: number;
+}
 
 export interface WaitingObjectView extends ObjectName {
   readonly reason: WaitReason;

@@ -111,6 +111,7 @@ function describe(
       "Objects:": isCounted && counts,
       "Last answer:": lastAnswerAt && ago(lastAnswerAt),
       "Usually:": response && `responds in ${duration(response.usuallySeconds)}`,
+      "Ready in:": controller.readiness?.map((one) => `${duration(one.usuallySeconds)} (${one.kind})`).join(", "),
     }),
   }).flatMap(([label, value]) => (value ? [[label, value]] : []));
   const header = ["", "STATUS"];

@@ -46,7 +46,7 @@ export function controllersListing(
   const controllers = isForScripts ? report.controllers : report.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const cellsOf = (controller: ControllerView): readonly string[] =>
-    rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
+    rowOf(controller, isForScripts).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
   const rows = controllers.map((one) => ({ key: one.name, name: one.name, cells: cellsOf(one) }));
   const paint = paintStatus(terminal);
   const summary = renderSummary(report, namespaces, isWide);
@@ -94,8 +94,9 @@ function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerVi
   ];
 }
 
-function rowOf(controller: ControllerView): readonly string[] {
-  const { name, status, waiting, waitingObjects, response, why } = controller;
+function rowOf(controller: ControllerView, isForScripts: boolean = false): readonly string[] {
+  const { name, status, waiting, waitingObjects, response, readiness: [slowest] = [], why } = controller;
+  const ready = slowest && !isForScripts && `ready in ${duration(slowest.usuallySeconds)}`;
   const ages = waitingObjects.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   const oldest = ages.length > 0 ? duration(Math.max(...ages)) : "unknown";
   return [
@@ -103,7 +104,7 @@ function rowOf(controller: ControllerView): readonly string[] {
     statusOf(controller),
     status === "unknown" && waiting === 0 ? "" : String(waiting),
     waiting > 0 ? oldest : "",
-    response ? duration(response.usuallySeconds) : "",
+    [response && duration(response.usuallySeconds), ready].filter(Boolean).join(", "),
     why,
   ];
 }

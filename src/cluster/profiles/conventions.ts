@@ -14,6 +14,7 @@ import {
 import type { Digest, ReportedError } from "./digest.ts";
 import { quotable } from "./failure-message.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
+import { isAcknowledged } from "./starts.ts";
 
 // Reads an object of an unknown type by the conventions that most operators follow: is it reconciled, paused or in
 // progress? faults.ts decides whether it's failing.
@@ -109,6 +110,21 @@ export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs
   const phase = phaseIn(json);
   const isAtWork = AT_WORK.test(phase) && hasWrittenStatus(json);
   return isAtWork ? { name: `phase ${phase}`, at: undefined, isPhase: true } : undefined;
+}
+
+/** In the order in which they decide. Most types that have another of these next to `Ready` describe a part with it. */
+const SUMMARIES = ["Ready", "Available", "Healthy"];
+
+/** Whether the status says that the object is ready for its current spec, as far as it tells generations apart. */
+export function isReadyIn(json: Json, { wanted, handled, work }: Digest): boolean {
+  if (work || (wanted !== undefined && !isAcknowledged(handled, wanted))) return false;
+  const conditions = conditionsIn(json);
+  const summary = SUMMARIES.map((name) => conditions.findLast(({ type }) => type === name)).find(Boolean);
+  if (!summary) return mapIn(json, "status")["ready"] === true || /^(?:ready|available|healthy)$/i.test(phaseIn(json));
+  return (
+    summary.status === "True" &&
+    conditions.every(({ generation = 0 }) => generation <= (summary.generation ?? Infinity))
+  );
 }
 
 /** The condition that best explains why an object is stuck, such as `Ready=False (NotFound)`. */

@@ -71,6 +71,8 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly isFinished?: boolean;
   /** Its status is that of an object that runs once, so a failed one of its type won't recover either. */
   readonly showsRun?: boolean;
+  /** Only for a custom object: its status says that it's ready, and isn't about an older spec. */
+  readonly isReady?: boolean;
   /** Its conditions have an unknown form, so it may be failing. */
   readonly isStatusUnreadable?: boolean;
 }

@@ -2,7 +2,7 @@ import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts
 import { isOfKubernetes } from "../../library/kube/index.ts";
 import { scalarText, timestampMs } from "../expressions/index.ts";
 import { hasUnreadableConditions, mapIn } from "./conditions.ts";
-import { hasInactivePauseSwitch, namedControllerIn, reportedErrorIn } from "./conventions.ts";
+import { hasInactivePauseSwitch, isReadyIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
 import { failureIn, isFinishedIn, showsRunIn } from "./failures.ts";
 import { builtInProfiles } from "./built-in.ts";
 import { faultIn } from "./faults.ts";
@@ -13,25 +13,7 @@ import { isErrorType } from "./meanings.ts";
 import type { Profile } from "./profile.ts";
 import { type DatedRefusal, refusalIn } from "./refusal.ts";
 
-type RareFields = Pick<
-  Digest,
-  | "refusal"
-  | "lastRun"
-  | "copies"
-  | "isUnfinished"
-  | "mayBeResumed"
-  | "namedController"
-  | "counts"
-  | "error"
-  | "fault"
-  | "failure"
-  | "failureHashes"
-  | "failedAt"
-  | "mayHaveEnded"
-  | "isFinished"
-  | "showsRun"
-  | "isStatusUnreadable"
->;
+type RareFields = Partial<Digest>;
 
 /** Reads the fields of a digest that most objects lack, and omits the unset ones to save memory. `isAssumed`: the conventions apply. */
 export function rareFieldsIn(json: Json, digest: Digest, profile: Profile, isAssumed: boolean): RareFields {
@@ -44,6 +26,7 @@ export function rareFieldsIn(json: Json, digest: Digest, profile: Profile, isAss
     copies,
     ...errorsIn(json, digest, profile.failing === undefined || builtInProfiles.includes(profile)),
     ...endIn(json),
+    isReady: (isActive && isReadyIn(json, digest)) || undefined,
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),

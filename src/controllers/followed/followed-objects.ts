@@ -12,6 +12,7 @@ import type { Problems } from "../../problems/index.ts";
 import type { FailingObject } from "../failing/failing-object.ts";
 import { ObjectFailures } from "../failing/object-failures.ts";
 import { assess, rateLoop } from "./assess.ts";
+import { ReadyTimes } from "../delays/ready-times.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { objectText } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
@@ -40,6 +41,7 @@ const OTHER_NAMES = "others";
  */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
+  readonly readyTimes: ReadyTimes;
   readonly workloads: Workloads = new Workloads();
   readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
@@ -51,6 +53,7 @@ export class FollowedObjects implements DigestObserver {
   constructor(options: FollowedOptions) {
     this.#options = options;
     this.times = new ResponseTimes(options);
+    this.readyTimes = new ReadyTimes(options.env.meter);
   }
 
   /** Starts to follow a type. Its controller is known from then on, even without objects. */
@@ -81,6 +84,7 @@ export class FollowedObjects implements DigestObserver {
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
     failures.set(object, observation);
+    this.readyTimes.set(type, object, old, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     const writtenAt = observation.isLive ? observation.at : lastWriteOf(object);
