@@ -1,6 +1,6 @@
 import { NAMES } from "../alerting/index.ts";
 import { failingObjects } from "./failing-objects.ts";
-import { responseTimes } from "./response-times.ts";
+import { responseTimes, timeUntilReady } from "./response-times.ts";
 import { cacheOverview } from "./overview.ts";
 import {
   controllerVariables,
@@ -77,7 +77,7 @@ export const controllersDashboard: DashboardSpec = {
   filtersPods: true,
   firstScreen: [...counts, problemTable, ...cacheOverview],
   rows: {
-    "How is each program doing?": [programTable, ...processPanels, queueWait],
+    "How is each program doing?": [programTable, ...processPanels, needsSidecar(timeUntilReady), queueWait],
     "Which objects are failing?": [needsSidecar(failingObjects)],
     "Which cache is stale, and why?": [
       { ...lag, width: 24 },

@@ -27,7 +27,7 @@ export const queueWait: PanelSpec = {
   title: "Queue wait",
   description: "Mean time that objects wait for a worker, in each program's slowest queue. Shows the worst programs.",
   unit: "s",
-  width: 12,
+  width: 24,
   noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
   queries: [{ expr: highestOf(meanOf(WAIT, QUEUE), "") }],
 };

@@ -53,3 +53,19 @@ export const responseTimes: PanelSpec = {
   ],
   sortBy: { "Waiting objects": "descending" },
 };
+
+export const timeUntilReady: PanelSpec = {
+  type: "graph",
+  title: "Time until Ready",
+  description:
+    "Time from a custom object's creation or spec change until it's ready, for the slowest types in all namespaces. Each point is the median of the 3 hours before it, estimated from histogram buckets. Objects that never become ready aren't counted.",
+  unit: "s",
+  width: 12,
+  noValue: "No sidecar has seen an object become ready",
+  queries: [
+    {
+      legend: "{{object_kind}}",
+      expr: `(${recentMedian("stalewatch_object_time_to_ready_seconds", "cluster, resource, object_kind")}) >= 0`,
+    },
+  ],
+};

@@ -360,3 +360,16 @@ describe.skipIf(promtoolMissing)("the graphs about caches", () => {
     expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["sidecar: measured lag: 0.75"]);
   });
 });
+
+const readyTimes = (kind: string, seconds: readonly number[]): Series[] => {
+  const labels = { ...OWN, resource: `${kind.toLowerCase()}s.example.com`, object_kind: kind };
+  return histogram("stalewatch_object_time_to_ready_seconds", labels, [30, 60], seconds);
+};
+
+describe.skipIf(promtoolMissing)("the time until Ready", () => {
+  it("has a line for each type with a recent measurement", () => {
+    expect(shown("Time until Ready", [...readyTimes("Widget", [40, 50]), ...readyTimes("Gadget", [])])).toEqual([
+      "Widget: 45",
+    ]);
+  });
+});

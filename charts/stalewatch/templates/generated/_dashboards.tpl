@@ -1198,7 +1198,7 @@ generated: {
           "iconColor": "red",
           "builtIn": 0,
           "datasource": {"type":"prometheus","uid":"${datasource}"},
-          "filter": {"exclude":false,"ids":[20]},
+          "filter": {"exclude":false,"ids":[21]},
           "expr": "ALERTS{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace|\", job=~\"$job|\", controller=~\"$controller|\", alertstate=\"firing\", alertname=~\"Stalewatch(Cache|Watch|ApiServer).+\", severity=\"critical\"}",
           "titleFormat": "{{ "{{" }}alertname}}",
           "textFormat": "For the runbook, run: stalewatch explain {{ "{{" }}alertname}}",
@@ -2210,10 +2210,37 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar has seen an object become ready","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"x":12,"y":41,"w":12,"h":9},
+            "transformations": [
+              {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
+              {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
+              {"id":"renameByRegex","options":{"regex":"/^[/: ]+|[:, ]+$|(?<=[/ ])\\/|(?<=[:,]) *,|(?<= ) +/g","renamePattern":""}},
+            ],
+            "title": "Time until Ready",
+            "description": "Needs the sidecar. Time from a custom object's creation or spec change until it's ready, for the slowest types in all namespaces. Each point is the median of the 3 hours before it, estimated from histogram buckets. Objects that never become ready aren't counted.",
+            "datasource": {"type":"prometheus","uid":"${datasource}"},
+            "targets": [
+              {
+                "expr": "topk(10, (histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, resource, object_kind) (increase(stalewatch_object_time_to_ready_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[3h]))) or histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, resource, object_kind, le) (increase(stalewatch_object_time_to_ready_seconds_bucket{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[3h])))) >= 0)",
+                "refId": "A",
+                "range": true,
+                "interval": "1m",
+                "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}: {{ "{{" }}object_kind}}",
+              },
+            ],
+            "id": 16,
+          },
+          {
+            "type": "timeseries",
+            "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
+            "fieldConfig": {
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
+              "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
+            },
+            "gridPos": {"x":0,"y":50,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2231,7 +2258,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}",
               },
             ],
-            "id": 16,
+            "id": 17,
           },
         ],
         "title": "How is each program doing?",
@@ -2240,7 +2267,7 @@ generated: {
       {
         "type": "row",
         "collapsed": true,
-        "id": 17,
+        "id": 18,
         "panels": [
           {
             "type": "table",
@@ -2297,7 +2324,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":51,"w":24,"h":11},
+            "gridPos": {"x":0,"y":60,"w":24,"h":11},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2330,16 +2357,16 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 18,
+            "id": 19,
           },
         ],
         "title": "Which objects are failing?",
-        "gridPos": {"x":0,"y":50,"w":24,"h":1},
+        "gridPos": {"x":0,"y":59,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 19,
+        "id": 20,
         "panels": [
           {
             "type": "timeseries",
@@ -2351,7 +2378,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":63,"w":24,"h":9},
+            "gridPos": {"x":0,"y":72,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2376,7 +2403,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}target}}: measured lag",
               },
             ],
-            "id": 20,
+            "id": 21,
           },
           {
             "type": "timeseries",
@@ -2385,7 +2412,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports store_resource_version","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":72,"w":12,"h":9},
+            "gridPos": {"x":0,"y":81,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2424,7 +2451,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
             ],
-            "id": 21,
+            "id": 22,
           },
           {
             "type": "timeseries",
@@ -2436,7 +2463,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":12,"y":72,"w":12,"h":9},
+            "gridPos": {"x":12,"y":81,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2504,7 +2531,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}target}}: {{ "{{" }}resource}} cache of {{ "{{" }}controller}}",
               },
             ],
-            "id": 22,
+            "id": 23,
           },
           {
             "type": "timeseries",
@@ -2516,7 +2543,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":81,"w":24,"h":9},
+            "gridPos": {"x":0,"y":90,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2534,7 +2561,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}interval}} interval, {{ "{{" }}controller}}",
               },
             ],
-            "id": 23,
+            "id": 24,
           },
           {
             "type": "table",
@@ -2590,7 +2617,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":90,"w":24,"h":6},
+            "gridPos": {"x":0,"y":99,"w":24,"h":6},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D"]},"alias":"Lag","timeSeries":false}},
@@ -2632,7 +2659,7 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 24,
+            "id": 25,
           },
           {
             "type": "timeseries",
@@ -2641,7 +2668,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports wait times","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":96,"w":24,"h":9},
+            "gridPos": {"x":0,"y":105,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2695,7 +2722,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: mean of all reads",
               },
             ],
-            "id": 25,
+            "id": 26,
           },
           {
             "type": "timeseries",
@@ -2704,7 +2731,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Needs both the sidecar and a controller that exports its cache versions","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":105,"w":24,"h":9},
+            "gridPos": {"x":0,"y":114,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2729,7 +2756,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}resource}} cache",
               },
             ],
-            "id": 26,
+            "id": 27,
           },
           {
             "type": "timeseries",
@@ -2741,7 +2768,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":114,"w":12,"h":9},
+            "gridPos": {"x":0,"y":123,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2794,7 +2821,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: status {{ "{{" }}code}}",
               },
             ],
-            "id": 27,
+            "id": 28,
           },
           {
             "type": "timeseries",
@@ -2803,7 +2830,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":12,"y":114,"w":12,"h":9},
+            "gridPos": {"x":12,"y":123,"w":12,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2835,16 +2862,16 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: event loop",
               },
             ],
-            "id": 28,
+            "id": 29,
           },
         ],
         "title": "Which cache is stale, and why?",
-        "gridPos": {"x":0,"y":62,"w":24,"h":1},
+        "gridPos": {"x":0,"y":71,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 29,
+        "id": 30,
         "panels": [
           {
             "type": "table",
@@ -2890,7 +2917,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":124,"w":24,"h":8},
+            "gridPos": {"x":0,"y":133,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -2925,7 +2952,7 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 30,
+            "id": 31,
           },
           {
             "type": "timeseries",
@@ -2934,7 +2961,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeues have fired yet, or no controller reports how late they fire","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":132,"w":24,"h":9},
+            "gridPos": {"x":0,"y":141,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -2960,7 +2987,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}, {{ "{{" }}interval}}, p50",
               },
             ],
-            "id": 31,
+            "id": 32,
           },
           {
             "type": "table",
@@ -3014,7 +3041,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":141,"w":24,"h":8},
+            "gridPos": {"x":0,"y":150,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #E","Value #F"]},"alias":"Runs are late by","timeSeries":false}},
@@ -3079,16 +3106,16 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 32,
+            "id": 33,
           },
         ],
         "title": "Are the controllers responding on time?",
-        "gridPos": {"x":0,"y":123,"w":24,"h":1},
+        "gridPos": {"x":0,"y":132,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 33,
+        "id": 34,
         "panels": [
           {
             "type": "timeseries",
@@ -3097,7 +3124,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":150,"w":24,"h":9},
+            "gridPos": {"x":0,"y":159,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3115,7 +3142,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}} queue, {{ "{{" }}priority}}",
               },
             ],
-            "id": 34,
+            "id": 35,
           },
           {
             "type": "timeseries",
@@ -3124,7 +3151,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":159,"w":24,"h":9},
+            "gridPos": {"x":0,"y":168,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3149,7 +3176,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}} queue, p50",
               },
             ],
-            "id": 35,
+            "id": 36,
           },
           {
             "type": "timeseries",
@@ -3158,7 +3185,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":168,"w":24,"h":9},
+            "gridPos": {"x":0,"y":177,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3176,7 +3203,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}controller}}, {{ "{{" }}result}}",
               },
             ],
-            "id": 36,
+            "id": 37,
           },
           {
             "type": "timeseries",
@@ -3185,7 +3212,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"x":0,"y":177,"w":24,"h":9},
+            "gridPos": {"x":0,"y":186,"w":24,"h":9},
             "transformations": [
               {"id":"renameByRegex","options":{"regex":"/^(\\S+) in \\/*\\1$/","renamePattern":"$1"}},
               {"id":"renameByRegex","options":{"regex":"/(^|[ /])([^ /:,]+)([:,]?(?: +\\S+)*?),?(?: of)? +\\2(?=,| |$)/","renamePattern":"$1$2$3"}},
@@ -3218,16 +3245,16 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.clusterLabel }}}}/{{ "{{" }}namespace}}/{{ "{{" }}program}}: {{ "{{" }}name}}, in progress",
               },
             ],
-            "id": 37,
+            "id": 38,
           },
         ],
         "title": "Are the queues draining?",
-        "gridPos": {"x":0,"y":149,"w":24,"h":1},
+        "gridPos": {"x":0,"y":158,"w":24,"h":1},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 38,
+        "id": 39,
         "panels": [
           {
             "type": "table",
@@ -3266,7 +3293,7 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"x":0,"y":187,"w":24,"h":8},
+            "gridPos": {"x":0,"y":196,"w":24,"h":8},
             "transformations": [
               {"id":"merge","options":{}},
               {
@@ -3329,11 +3356,11 @@ generated: {
                 "format": "table",
               },
             ],
-            "id": 39,
+            "id": 40,
           },
         ],
         "title": "Is the sidecar keeping up?",
-        "gridPos": {"x":0,"y":186,"w":24,"h":1},
+        "gridPos": {"x":0,"y":195,"w":24,"h":1},
       },
     ],
   },

@@ -116,6 +116,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     Memory: [value("quiet", /^metronome$/, [2 ** 24, 2 ** 30], "it's a small Node.js process")],
     CPU: [value("quiet", /^metronome$/, [0, 0.5], "its worker mostly waits")],
     Restarts: [value("quiet", /^metronome$/, [0, 0], "it never restarts")],
+    "Time until Ready": [value("quiet", /^License$/, [5, 15], "a License became ready after 7 s")],
     Programs: [
       // The sidecar doesn't know the workload behind a fixed URL, so its measurement has a row of its own.
       value("frozen", /^reports .*Lag$/, [120, 230], FREEZE),

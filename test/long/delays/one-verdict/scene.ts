@@ -13,7 +13,7 @@ import { type Cell, computePanel, loadGrafana } from "../../faults/alerts/grafan
 import { responsesOf, dashboards } from "../../faults/alerts/panels.ts";
 import { programOf, type Sample, takeSample } from "./places.ts";
 import { type Stage, startStage } from "./stage.ts";
-import { Workload } from "./workload.ts";
+import { issueLicense, Workload } from "./workload.ts";
 
 const MINUTE_MS = 60_000;
 const DELAY_MS = 45_000;
@@ -121,7 +121,10 @@ export async function playScene(): Promise<Observations> {
     proxy.delayMs = 0;
     proxy.cut();
   }
+  // A histogram appears with its first measurement, so only the second is an increase.
+  await issueLicense(cluster, "first", 0);
   const recovered = await sampleUntil(stage, (ms) => ms >= RECOVERED_MS);
+  await issueLicense(cluster, "second", 7_000);
 
   await workload.stopChanges();
   await workload.abandonLease();

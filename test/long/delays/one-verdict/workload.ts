@@ -40,6 +40,8 @@ function machinesIn(namespace: string): string {
   return `/apis/example.com/v1/namespaces/${namespace}/machines`;
 }
 
+const LICENSES = "/apis/example.org/v1/namespaces/shop/licenses";
+
 /** Creates what the programs need at their start. */
 export async function createObjects({ raw }: ClusterAccess): Promise<void> {
   await raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", MACHINE_CRD);
@@ -50,12 +52,18 @@ export async function createObjects({ raw }: ClusterAccess): Promise<void> {
   for (let index = 0; index < BEATS; index += 1)
     await raw.post("/api/v1/namespaces/beats/configmaps", { metadata: { name: `beat-${index}` } });
   await eventually("the API server has Machines", () => raw.get(machinesIn("machines")), PATIENCE);
-  const licenses = "/apis/example.org/v1/namespaces/shop/licenses";
   const license = { apiVersion: "example.org/v1", kind: "License", metadata: { name: "trial" } };
-  await eventually("the API server has a License", () => raw.post(licenses, license), PATIENCE);
+  await eventually("the API server has a License", () => raw.post(LICENSES, license), PATIENCE);
   const lastTransitionTime = new Date(Date.now() - 600_000).toISOString();
   const conditions = [{ type: "Ready", status: "False", reason: "Expired", lastTransitionTime }];
-  await raw.patch(`${licenses}/trial/status`, { status: { conditions } });
+  await raw.patch(`${LICENSES}/trial/status`, { status: { conditions } });
+}
+
+/** Creates a License, and makes it ready after this time. */
+export async function issueLicense({ raw }: ClusterAccess, name: string, afterMs: number): Promise<void> {
+  await raw.post(LICENSES, { apiVersion: "example.org/v1", kind: "License", metadata: { name } });
+  await pause(afterMs);
+  await raw.patch(`${LICENSES}/${name}/status`, { status: { conditions: [{ type: "Ready", status: "True" }] } });
 }
 
 export function createMachine(

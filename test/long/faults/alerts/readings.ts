@@ -67,6 +67,7 @@ const ROWS: Patterns = {
     "Lag, at least",
     "Wait for a stale cache",
     "Queue wait",
+    "Time until Ready",
     "Time in the queue",
     "Wait for a worker",
     "Reconcile duration",
