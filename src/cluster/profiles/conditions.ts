@@ -50,15 +50,17 @@ function listOf(conditions: Json): readonly Json[] {
   );
 }
 
-/** Whether the status has something in the place of conditions that can't be read as any. */
+/** Whether the status is a list, or has something in the place of conditions that can't be read as any. */
 export function hasUnreadableConditions(json: Json): boolean {
   const { conditions } = mapIn(json, "status");
+  if (Array.isArray(json["status"])) return json["status"].length > 0;
   return Array.isArray(conditions) ? !conditions.every(isRecord) : Boolean(conditions) && !isRecord(conditions);
 }
 
 export function isError(condition: ParsedCondition): boolean {
   if (isUnhealthy(condition)) return mentionsError(condition.reason);
-  return condition.status === "True" && isErrorType(condition.type);
+  // Some conditions have no status, and only exist while they apply.
+  return (condition.status === "True" || condition.status === "") && isErrorType(condition.type);
 }
 
 export function isUnhealthy({ type, status }: ParsedCondition): boolean {
@@ -66,7 +68,7 @@ export function isUnhealthy({ type, status }: ParsedCondition): boolean {
 }
 
 export function nameOfCondition({ type, status, reason }: ParsedCondition): string {
-  return shortened(`${type}=${status}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
+  return shortened(`${type}${status && `=${status}`}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
 }
 
 export function phaseIn(json: Json): string {

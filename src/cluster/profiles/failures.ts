@@ -4,7 +4,7 @@ import { scalarText, timestampMs } from "../expressions/index.ts";
 import { conditionsIn, HEALTH, mapIn, type ParsedCondition, phaseIn, wholePhaseIn } from "./conditions.ts";
 import type { Digest } from "./digest.ts";
 import { failureMessage } from "./failure-message.ts";
-import { type Fault, faultIn, isName, unreadinessIn } from "./faults.ts";
+import { type Fault, faultIn, isName, messageIn, unreadinessIn } from "./faults.ts";
 import { mentionsError, proseOf } from "./meanings.ts";
 
 type FailureFields = Pick<Digest, "fault" | "failure" | "failureHashes" | "failedAt" | "mayHaveEnded">;
@@ -15,9 +15,8 @@ type FailureFields = Pick<Digest, "fault" | "failure" | "failureHashes" | "faile
  */
 export function failureIn(json: Json, digest: Digest): FailureFields {
   const found = faultIn(json) ?? unreadinessIn(json);
-  const { message, error, reason } = mapIn(json, "status");
-  const texts = [found?.message, message, error, reason, found?.name, wholePhaseIn(json)];
-  const { text, hashes } = failureMessage(texts.map(scalarText).find(Boolean) ?? "", digest);
+  const message = found?.message || messageIn(json) || found?.name || wholePhaseIn(json);
+  const { text, hashes } = failureMessage(message, digest);
   const fault = { ...storedFault(found, digest), ...omitUndefined({ end: endOfFault(json) }) };
   if (!text) return { fault };
   const hasError = found?.isError === true || mentionsError(proseOf(text));

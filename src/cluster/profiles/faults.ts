@@ -2,8 +2,8 @@
 // this definition, unless a profile has its own.
 //
 // An object fails if its status reports an error, or if it isn't ready and has no excuse, such as work in progress or
-// being switched off. `Ready=True` is the operator's own summary, so next to it, other False conditions only describe options.
-import { isRecord, type Json, recordsIn } from "../../library/base/index.ts";
+// being switched off. `Ready=True` is the operator's own summary, so next to it, a condition only counts if it names an error.
+import { isRecord, type Json } from "../../library/base/index.ts";
 import { scalarText } from "../expressions/index.ts";
 import {
   AT_WORK,
@@ -19,7 +19,16 @@ import {
   wholePhaseIn,
 } from "./conditions.ts";
 import { workIn } from "./conventions.ts";
-import { describesHealth, isBadIfTrue, isErrorType, mentionsError, proseOf, saysAbsent, saysOff } from "./meanings.ts";
+import {
+  describesHealth,
+  isBadIfTrue,
+  isErrorType,
+  mentionsError,
+  proseOf,
+  saysAbsent,
+  saysDone,
+  saysOff,
+} from "./meanings.ts";
 
 /** What an object's status says is wrong. */
 export interface Fault extends Pick<ParsedCondition, "at" | "generation"> {
@@ -41,9 +50,11 @@ export function faultIn(json: Json): Fault | undefined {
   const ready = own.findLast((one) => one.status === "True" && /^ready$/i.test(one.type));
   const isReady = ready !== undefined || status["ready"] === true;
   const all = isReady ? own : [...own, ...nestedConditionsOf(status)];
-  // Some controllers only ever append conditions, so an error from before the object became ready is over.
-  const isOver = (one: ParsedCondition): boolean => one.status === "True" && (one.at ?? Infinity) < (ready?.at ?? 0);
-  const error = all.find((one) => isError(one) && !isOver(one)) ?? (isReady ? undefined : all.find(hasErrorReason));
+  // Some controllers only ever append conditions, so an error from before the latest success is over.
+  const success = ready ?? own.findLast((one) => one.status === "" && saysDone(one.type));
+  const isOver = (one: ParsedCondition): boolean => one.status !== "False" && (one.at ?? Infinity) < (success?.at ?? 0);
+  const error =
+    all.find((one) => isError(one) && !isOver(one)) ?? all.find((one) => hasErrorReason(one, isReady) && !isOver(one));
   if (error) return { ...faultOf(error, true), mayPass: isPartInProgress(error, json) };
   const unhealthy = all.find(isUnhealthy);
   const field = errorFieldIn(json, isReady);
@@ -84,16 +95,23 @@ function currentOf(conditions: readonly ParsedCondition[]): readonly ParsedCondi
   return conditions.filter(({ generation = newest }) => generation === newest);
 }
 
-/** Returns the conditions of parts, such as a route's parents or a Gateway's listeners. A history only has past ones. */
+/** Fields about an earlier or a wanted state. */
+const NOT_NOW = /^(?:last|previous|desired|target)|history/i;
+
+/** Returns the conditions of parts at any depth, such as a Gateway's listeners. A status may be too deep for recursion. */
 function nestedConditionsOf(status: Json): readonly ParsedCondition[] {
-  const lists = Object.entries(status).filter(([key]) => key !== "conditions" && !/history/i.test(key));
-  return currentOf(lists.flatMap(([, parts]) => recordsIn(parts).flatMap(conditionsOf)));
+  const parts = [status];
+  for (const part of parts)
+    for (const [key, value] of Object.entries(part))
+      if (typeof value === "object" && value !== null && key !== "conditions" && !NOT_NOW.test(key))
+        parts.push(value as Json);
+  return currentOf(parts.slice(1).flatMap(conditionsOf));
 }
 
 function faultOf(condition: ParsedCondition, hasError: boolean): Fault {
   const { type, status, reason, message, at, generation } = condition;
   const name = nameOfCondition(condition);
-  const byType = status === "True" ? shortTypeOf(type) : `Not${shortTypeOf(type)}`;
+  const byType = status === "True" || status === "" ? shortTypeOf(type) : `Not${shortTypeOf(type)}`;
   return { reason: isName(reason) ? reason : byType, message, name, at, generation, isError: hasError };
 }
 
@@ -108,14 +126,14 @@ export function isName(text: string): boolean {
 }
 
 /** Whether a condition of any type reports an error, as `RemoteSynced=False (CreationFailed)` does. */
-function hasErrorReason(condition: ParsedCondition): boolean {
+function hasErrorReason(condition: ParsedCondition, isReady: boolean): boolean {
   const { type, status, reason, severity } = condition;
   if (severity === "Info" || isErrorType(type) || saysOff(reason)) return false;
   if (status === "True") return (isBadIfTrue(type) || /^(?:Completed?|Finished)$/.test(type)) && mentionsError(reason);
   // An entry without a status is a step in a history.
   if (isBadIfTrue(type) || status === "") return false;
   // An optional feature is False because something is absent, too.
-  const isWeak = saysAbsent(reason) && !describesHealth(type);
+  const isWeak = saysAbsent(reason) && (isReady || !describesHealth(type));
   return (status === "False" && severity === "Error") || (mentionsError(reason) && !isWeak);
 }
 
@@ -150,18 +168,32 @@ function errorFieldIn(json: Json, isReady: boolean): Fault | undefined {
   const status = mapIn(json, "status");
   const state = statesIn(status).find((value) => isName(value) && mentionsError(value) && !saysAbsent(value));
   if (state !== undefined) return faultOfField(state, true);
-  const text = Object.entries(status)
-    .map(([key, value]) => ERROR_FIELD.test(key) && (isRecord(value) ? value["message"] : value))
-    .find((value) => value && typeof value === "string");
-  if (typeof text !== "string") return undefined;
-  const message = scalarText(status["failureMessage"]) ?? text;
-  return { ...faultOfField(scalarText(status["failureReason"]) ?? "", true), message };
+  const hasError = Object.entries(status).some(([key, value]) => ERROR_FIELD.test(key) && textOf(value));
+  return hasError ? faultOfField(scalarText(status["failureReason"]) ?? "", true) : undefined;
 }
 
-/** Returns the values of fields such as `clusterStatus` or `health.status`. Fields about an earlier or a wanted state don't count. */
+/** The fields in which a status explains itself, the most specific first. */
+const TEXT_FIELDS = [/^(?:error|failure)(?:Message|Description)?$|[a-z]Errors$/, ERROR_FIELD, /^message$/, /^reason$/];
+
+/** Returns what the status says in words, outside its conditions: in a field of its own, or of a part such as `applicationState`. */
+export function messageIn(json: Json): string | undefined {
+  const status = mapIn(json, "status");
+  const states = Object.keys(status).filter((key) => STATE_FIELD.test(key) && !NOT_NOW.test(key));
+  const fields = [status, ...states.map((key) => mapIn(status, key))].flatMap((part) => Object.entries(part));
+  return TEXT_FIELDS.flatMap((name) => fields.filter(([key]) => name.test(key) && !NOT_NOW.test(key)))
+    .map(([, value]) => textOf(Array.isArray(value) ? value[0] : value))
+    .find(Boolean);
+}
+
+function textOf(value: unknown): string | undefined {
+  const text = isRecord(value) ? value["message"] : value;
+  return typeof text === "string" ? text : undefined;
+}
+
+/** Returns the values of fields such as `clusterStatus` or `health.status`. */
 function statesIn(status: Json, depth: number = 3): readonly string[] {
   return Object.entries(status).flatMap(([key, value]) => {
-    if (/^(?:last|previous|desired|target)/.test(key)) return [];
+    if (NOT_NOW.test(key)) return [];
     if (typeof value === "string") return STATE_FIELD.test(key) ? [value] : [];
     if (!isRecord(value) || depth === 1) return [];
     return statesIn(value, STATE_FIELD.test(key) ? depth - 1 : 1);

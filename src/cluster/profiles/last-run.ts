@@ -50,5 +50,5 @@ function durationIn(map: Json, lastWords: ReadonlySet<string>, type: "string" | 
     .filter(([key, value]) => typeof value === type && lastWords.has(splitWords(key).at(-1) ?? ""))
     .map(([, value]) => millisecondsOf(value))
     .filter((ms) => ms > 0 && ms < Number.MAX_SAFE_INTEGER / 1_000);
-  return durations.length > 0 ? Math.max(...durations) : undefined;
+  return durations.toSorted((a, b) => b - a)[0];
 }

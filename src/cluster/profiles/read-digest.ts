@@ -189,7 +189,7 @@ function generationReader({ acknowledges = [] }: Profile): WantedAndHandled {
       .flatMap((path) => path(json))
       .map((value) => Number.parseInt(scalarText(value) ?? "", 10))
       .filter((number) => number > 0);
-    return [generationOf(json), seen.length > 0 ? Math.max(...seen) : undefined];
+    return [generationOf(json), seen.toSorted((a, b) => b - a)[0]];
   };
 }
 

@@ -16,6 +16,8 @@ function conditions(...texts: string[]) {
 const having = (...texts: string[]) => ({ conditions: conditions(...texts) });
 const saying = (text: string, message: string) => ({ conditions: [{ ...conditions(text)[0], message }] });
 
+const at = (type: string, day: number) => ({ type, lastTransitionTime: `2026-01-0${day}T00:00:00Z` });
+
 function digestOf(
   status: unknown,
   spec = {},
@@ -62,6 +64,10 @@ describe("a custom object", () => {
     ["CheckFailed", having("Installed=False/CheckFailed"), { conditions: [{ phase: "Failed", reason: "CheckFailed" }, { phase: "Succeeded" }] }],
     ["Pending", saying("Synced=False/Pending", "failed to log in"), saying("Synced=False/Pending", "waiting for shop/error-pages")],
     ["SyncSkipped", saying("Synced=False/SyncSkipped", "access denied"), saying("Synced=False/SyncSkipped", "target not found")],
+    ["LastBackupFailed", having("Ready=True", "LastBackupSucceeded=False/LastBackupFailed"), having("Ready=True", "MonitorReady=False/MonitorNotFound")],
+    ["ComparisonError", { conditions: [{ type: "ComparisonError" }] }, { conditions: [{ type: "OrphanedResourceWarning" }] }],
+    ["Failed", { conditions: [at("Succeeded", 1), at("Failed", 2)] }, { conditions: [at("Failed", 1), at("Succeeded", 2)] }],
+    ["Denied", { policy: { webhooks: [{ main: having("Configured=False/Denied") }] } }, { policy: { lastAttempt: having("Configured=False/Denied") } }],
     ["Down", { phase: "Stopped", ...saying("Ready=False/Down", "disk error") }, { phase: "Stopped", ...saying("Ready=False/Down", "stopped by a user") }],
   ])("fails with %s if its status is %j, but not if it is %j", (reason, failing, healthy) => {
     expect(digestOf(failing)).toMatchObject({ fault: { reason } });
@@ -93,6 +99,28 @@ describe("a custom object", () => {
     ["active", { parents: [having("ResolvedRefs=False/BackendNotFound")] }],
   ])("has a fault, and is %s for the controller checks, with the status %j", (state, status) => {
     expect(digestOf(status)).toMatchObject({ state, fault: expect.anything() });
+  });
+
+  it.each([
+    { failureReason: "the text", message: "another" },
+    { failureReason: "Denied", failureMessage: "the text" },
+    { validationErrors: ["the text"], lastErrors: ["another"] },
+    { applicationState: { errorMessage: "the text" }, lastState: { error: "another" } },
+    { reason: "the text" },
+  ])("has the failure's text in %j", (status) => {
+    expect(digestOf({ phase: "Failed", ...status }).failure).toBe("the text");
+  });
+
+  it("may have a status of any depth or width", () => {
+    const failed = having("Configured=False/Denied");
+    const deep = Array.from({ length: 50_000 }).reduce((inner) => ({ part: [inner] }), failed);
+    expect(digestOf(deep).fault?.reason).toBe("Denied");
+    const wide = { parts: [...Array.from({ length: 200_000 }, () => ({})), failed] };
+    expect(digestOf(wide).fault?.reason).toBe("Denied");
+  });
+
+  it("is unreadable if its status is a list", () => {
+    expect([[{ phase: "Failed" }], []].map((status) => digestOf(status).isStatusUnreadable)).toEqual([true, undefined]);
   });
 
   it("may have any value as a condition's generation", () => {
