@@ -729,9 +729,9 @@ spec:
               . }}{{ end }}
     - name: stalewatch.objects
       rules:
-        # Fires if custom objects have been failing for an hour, according to their status. There is one alert per
-        # type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering
-        # fires instead.
+        # Fires if objects have been failing for an hour or are overdue, or the latest runs of a schedule have
+        # failed. There is one alert per type, namespace and team. With evidence against their operator,
+        # StalewatchControllerNotAnswering fires instead.
         - alert: StalewatchObjectsFailing
           expr: |-
             max by (cluster, namespace, resource, object_kind, owners, severity, sidecar) (
@@ -762,9 +762,9 @@ spec:
               $labels.resource "") (or $labels.owners "") | query }}{{ with first . }}: {{ .Labels.objects }} (as of {{
               .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              {{ if ne $value -2.0 }}The newest of them began to fail {{ $value | humanizeDuration }} ago.{{ else }}This
-              can't be checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n
-              {{ reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch controllers {{
+              {{ if ne $value -2.0 }}The newest failure began {{ $value | humanizeDuration }} ago.{{ else }}This can't
+              be checked right now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{
+              reReplaceAll "/(.+):.+" " exec deploy/$1" . }} -c stalewatch -- {{ end }}stalewatch controllers {{
               $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ with $labels.sidecar }} --sidecar
               http://127.0.0.1:{{ reReplaceAll ".+:" "" . }}{{ end }}
     - name: stalewatch.availability

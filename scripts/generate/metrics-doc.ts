@@ -65,7 +65,7 @@ const QUESTIONS: readonly Question[] = [
     heading: "Do the controllers respond, and how fast?",
     pattern: /^stalewatch_(controller|job|observed_generation)_/,
   },
-  { heading: "Which objects are failing?", pattern: /^stalewatch_object_/ },
+  { heading: "Do objects and schedules succeed?", pattern: /^stalewatch_(object|schedule)_/ },
   {
     heading: "Do reconciles succeed?",
     pattern: /^controller_runtime_|^stalewatch_(reconciles|reconcile_conflicts|recorded_events)_total$/,

@@ -14,8 +14,8 @@ export const noAnswer: CheckInfo = {
     "`status.observedGeneration`, the finalizers, the last run time or a similar field. A " +
     "profile can name these fields for a resource type. Without a profile, Stalewatch relies on common field " +
     "names. Other writes don't count, because they may come from a timer. (3) The controller's log, pod or " +
-    "RBAC role shows that the controller cannot work. (4) Three or more of its newest objects, or most of its objects, " +
-    "fail with the same message. Before a sidecar reports a waiting object, it reads the " +
+    "RBAC role shows that the controller cannot work. (4) Most of its objects " +
+    "fail with the same message. Without [evidence against the controller](../controllers.md#whose-problem-is-it), a waiting object raises its own alert. Before a sidecar reports a waiting object, it reads the " +
     "object again, in case its own watch has missed the response.",
   healthyCase:
     "The object is paused or belongs to another controller. Or its status shows a failure or work in progress, " +
@@ -34,8 +34,8 @@ export const noAnswer: CheckInfo = {
     "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) determines when the clock starts. " +
     "The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has stopped while " +
     "there is work to do, or because it keeps crashing or a request is refused. It is also critical if a controller with a built-in or tested profile isn't responding at all while several objects " +
-    "are waiting. The finding is info if the controller is scaled to zero or is not installed. The same goes for an " +
-    "operator that has reconciled newer objects but has never written to the waiting one",
+    "are waiting. The finding is info if the controller is scaled to zero or is not installed. The same goes if " +
+    "only the waiting objects are at fault",
   reasons: {
     ChangeNotAcknowledged: "a spec change has not been acknowledged",
     NeverReconciled: "a new object was never reconciled",
@@ -47,7 +47,7 @@ export const noAnswer: CheckInfo = {
     NoLeader: "the controller has no leader",
     NotRunning: "the controller has no ready pod",
     RequestRefused: "the API server is rejecting the controller's requests",
-    ObjectsFail: "most objects, or all new ones, fail with the same message",
+    ObjectsFail: "most objects fail with the same message",
     CrashLoop: "the controller's container keeps crashing",
     ErrorInLog: "the controller's log keeps reporting failed watches, failed leader election, panics or throttling",
     WorkerHangs: "one reconcile has run for over an hour",
@@ -86,11 +86,12 @@ export const writeLoop: CheckInfo = {
 export const objectFailing: CheckInfo = {
   id: "object-failing",
   title: "Object is failing",
-  description: "A custom object's status reports an error, or says that the object isn't ready.",
+  description:
+    "A custom object's status reports an error, or says that the object isn't ready. Or the latest runs of a schedule have failed.",
   detects:
     "A condition, a phase or an error field shows a failure, [by the conventions](controllers.md#failing-objects) or by the type's profile.",
   healthyCase:
-    "Work is in progress, the object is paused, switched off or being deleted, or its spec has changed since the failure. A run that has ended is listed, but doesn't count.",
+    "Work is in progress, the object is paused, switched off or being deleted, or its spec has changed since the failure. A single run that has ended is listed, but doesn't count.",
   explanation:
     "The controller is running, but can't bring this object into its desired state. Many operators record that only in the status and try again, so their error metrics stay at zero.",
   remedy: [
@@ -99,6 +100,8 @@ export const objectFailing: CheckInfo = {
     "If the object is no longer needed, delete or pause it.",
   ],
   thresholds: warningAfter(60 * 60_000),
+  severity:
+    "warning after 1h. For a [schedule](controllers.md#schedules), at once, or after 25 to 29 minutes if it runs often",
   reasons: { Failing: "its status gives no reason. Otherwise, the reason is the one in its status" },
   sources: ["https://github.com/strimzi/strimzi-kafka-operator/issues/3642"],
 };

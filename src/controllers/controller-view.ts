@@ -18,6 +18,9 @@ import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ReadyTimes } from "./delays/ready-times.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { controllerFinding, silencedUntil, timeText, worstOf } from "./diagnoses/problem.ts";
+import { evidenceAmong } from "./diagnoses/blame.ts";
+import { failuresInEvents } from "./causes/object-failures.ts";
+import { type OverdueObject, overdueObjects } from "./failing/overdue.ts";
 import { conversionProblem } from "./diagnoses/unreadable-type.ts";
 import { noAnswerProblem } from "./diagnoses/no-answer.ts";
 import { loopProblem } from "./diagnoses/write-loop.ts";
@@ -33,6 +36,8 @@ interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
   readonly readyTimes: ReadyTimes;
   readonly keptCauses: KeptCauses;
+  /** Receives the waits of each row, for the judge of objects. */
+  readonly onWaits: (waits: readonly OverdueObject[]) => void;
   /** Returns the stopped controller on which an object depends. */
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
 }
@@ -46,7 +51,7 @@ interface ViewContext extends QueryContext {
 export function controllerViews(
   rows: readonly ControllerRow[],
   query: QueryContext,
-  history: Pick<ViewContext, "times" | "readyTimes" | "keptCauses">,
+  history: Omit<ViewContext, keyof QueryContext | "stoppedDependencyOf">,
 ): readonly ControllerView[] {
   const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
   const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): ControllerRow | undefined =>
@@ -95,6 +100,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     context.keptCauses,
   );
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
+  context.onWaits(overdueObjects(row, examined, problem, context));
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
@@ -170,20 +176,32 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
     .at(now)
     .filter(({ object }) => isSelected(object))
     .toSorted((a, b) => a.sinceMs - b.sinceMs);
-  const assessment = assess(waits, thresholds, Math.min(now, context.coverageOf(type).knownUntil));
+  const knownUntil = Math.min(now, context.coverageOf(type).knownUntil);
+  const ofAll = assess(waits, thresholds, knownUntil);
+  // Listing Events is expensive, and a remark may last forever.
+  const mayBeRejected = (ofAll.severity ?? "info") === "info" || type.policy.hasProfile ? [] : waits;
+  const rejected = failuresInEvents(mayBeRejected, type, row.process.workload, context);
+  const total = row.byType.reduce((sum, other) => sum + other.waits.size, 0);
+  const ofEvidence = assess(
+    evidenceAmong({ type, waits, rejected, total }, thresholds, knownUntil),
+    thresholds,
+    knownUntil,
+  );
+  const isBlamed = ofEvidence.severity !== undefined;
+  const assessment = isBlamed ? ofEvidence : ofAll;
   const dependency = assessment.due
     .values()
     .map(({ object }) => context.stoppedDependencyOf(type, object))
     .find((other) => other !== undefined && other !== row);
   const problems = [
-    noAnswerProblem({ objects, row, assessment, dependency }, context),
+    noAnswerProblem({ objects, row, assessment, isBlamed, dependency }, context),
     ...loops.map((loop) => {
       const severity = rateLoop(loop, thresholds, now);
       const until = silencedUntil([loop.object, ...objectsOf(row.process)], writeLoop.id, now);
       return severity && loopProblem(type, loop, severity, until);
     }),
   ];
-  return { objects, waits, loops, problems: problems.filter((problem) => problem !== undefined) };
+  return { objects, waits, rejected, knownUntil, loops, problems: problems.filter((problem) => problem !== undefined) };
 }
 
 /**

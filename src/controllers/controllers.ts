@@ -21,6 +21,8 @@ import { checkedTypes, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { type FailingObject, savedObject } from "./failing/failing-object.ts";
 import { judgeObjects, operatorProblems } from "./failing/judge.ts";
+import type { LastSuccess } from "./failing/judge-schedules.ts";
+import type { OverdueObject } from "./failing/overdue.ts";
 import { failingFields, type ListedFailure, listObjects } from "./failing/views.ts";
 import { type FailingController, judgeControllers, savedController } from "./judge.ts";
 import { LEASES, unreadEvidence } from "./unread.ts";
@@ -55,6 +57,7 @@ export interface ControllersQuery extends ObjectFilter {
 
 export interface JudgedControllers extends Pick<ControllersReport, "controllers"> {
   readonly failing: readonly ListedFailure[];
+  readonly successes: readonly LastSuccess[];
 }
 
 /**
@@ -122,10 +125,18 @@ export class Controllers {
     return this.followed.isQuiet(now) && !mayHaveStopped(items, this.followed.workloads, knownUntil);
   }
 
-  #views(context: QueryContext): readonly ControllerView[] {
+  #views(
+    context: QueryContext,
+    onWaits: (waits: readonly OverdueObject[]) => void = () => {},
+  ): readonly ControllerView[] {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
     const unreadable = this.#source.digests.unreadable();
-    const history = { times: this.followed.times, readyTimes: this.followed.readyTimes, keptCauses: this.#keptCauses };
+    const history = {
+      times: this.followed.times,
+      readyTimes: this.followed.readyTimes,
+      keptCauses: this.#keptCauses,
+      onWaits,
+    };
     const views = controllerViews(buildRows(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
     return views;
@@ -179,8 +190,9 @@ export class Controllers {
     const count = (type: Resource): number | string | undefined => this.#count(type, namespaces);
     const { activity, accounts: delays } = this.delays;
     const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
+    const overdue: (readonly OverdueObject[])[] = [];
     const seen = [
-      ...this.#views(context),
+      ...this.#views(context, (waits) => overdue.push(waits)),
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
     const hasAllNamespaces =
@@ -194,7 +206,7 @@ export class Controllers {
       : judgeControllers(seen, { problems: this.#controllerProblems, isWhole, namespaces, partsOf, now });
     return {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
-      failing: this.#judgeObjects(views, isWhole, context),
+      ...this.#judgeObjects(views, overdue.flat(), isWhole, context),
     };
   }
 
@@ -211,11 +223,20 @@ export class Controllers {
     return waiting > 0 && failingLists.length === 0 ? types : ofProcess;
   }
 
-  #judgeObjects(views: readonly ControllerView[], isWhole: boolean, context: QueryContext): readonly ListedFailure[] {
+  #judgeObjects(
+    views: readonly ControllerView[],
+    overdue: readonly OverdueObject[],
+    isWhole: boolean,
+    context: QueryContext,
+  ): Omit<JudgedControllers, "controllers"> {
     const [all, problems, ownerLabels] = [this.followed.all(), this.#objectProblems, this.#ownerLabels];
-    if (problems.isEmpty && all.every(({ failures }) => failures.isEmpty)) return [];
+    if (problems.isEmpty) {
+      const isCalm = all.every(({ failures, schedules }) => failures.isEmpty && schedules.isEmpty);
+      if (isCalm && !overdue.some(({ severity }) => severity)) return { failing: [], successes: [] };
+      problems.review(coverageOf(this.#source), context.now);
+    }
     const ofOperators = operatorProblems(all, views, context);
-    const undated = judgeObjects(all, {
+    const { undated, successes } = judgeObjects(all, overdue, {
       ...context,
       problems,
       ownerLabels,
@@ -225,7 +246,9 @@ export class Controllers {
     });
     const listed = listObjects(problems, undated).filter(context.isSelected);
     // The operator may have no finding among the selected objects.
-    return isWhole ? listed : listed.map((one) => ({ ...one, isOperatorProblem: ofOperators.has(one.uid ?? "") }));
+    const asSelected = (one: ListedFailure): ListedFailure =>
+      one.isOverdue ? one : { ...one, isOperatorProblem: ofOperators.has(one.uid ?? "") };
+    return { failing: isWhole ? listed : listed.map(asSelected), successes };
   }
 
   /** Tells the table what can be seen now. */

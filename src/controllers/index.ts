@@ -6,9 +6,10 @@
 // candidates for the row's single finding, and a "remark" is one with severity info. A "refusal" is an API server error
 // that names a permission, a webhook or a type.
 //
-// Start with controllers.ts. followed/ tracks the waits, process/ finds a controller's workload and Lease, problems/
-// rates what is wrong, and causes/ explains it from pods, logs, Events, RBAC and metrics. failing/ reports the objects
-// whose status shows a failure, judge.ts tells the table of problems about each row, delays/ measures response times, and page/ renders the status page.
+// Start with controllers.ts. followed/ tracks the waits, process/ finds a controller's workload and Lease, diagnoses/
+// rates what is wrong and whose fault it is, and causes/ explains it from pods, logs, Events, RBAC and metrics. judge.ts
+// tells the table of problems about each row, and failing/ about the objects and schedules that aren't succeeding.
+// delays/ measures response times, and page/ renders the status page.
 //
 // The sidecar keeps watching the cluster, whereas a command usually reads it once (`isOnce`).
 export {

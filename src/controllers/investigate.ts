@@ -6,6 +6,7 @@
 // fault is only mentioned in the evidence.
 import { omitUndefined, oneLine } from "../library/base/index.ts";
 import { type QuotedLogLine, withLogLine } from "../cluster/findings/index.ts";
+import type { Digest } from "../cluster/profiles/index.ts";
 import type { ControllerView } from "./report.ts";
 import { explainCause, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/ruled-out.ts";
@@ -38,6 +39,10 @@ const ONLY_LOG_EXPLAINS: ReadonlySet<EvidenceKind> = new Set(["pod-down", "fatal
 
 /** The state of one type of a row, with its problems. */
 export interface ExaminedType extends TypeState {
+  /** The messages of the Warning Events with which the controller has answered waiting objects. */
+  readonly rejected: ReadonlyMap<Digest, string>;
+  /** We've seen all reconciles up to this wall time. */
+  readonly knownUntil: number;
   readonly loops: readonly WriteLoop[];
   readonly problems: readonly ControllerProblem[];
 }

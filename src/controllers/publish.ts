@@ -2,7 +2,7 @@
 import { collectGauges, type Meter, type SetGauge } from "../library/base/index.ts";
 import { causeLabel, messageLabel } from "../cluster/findings/index.ts";
 import type { JudgedControllers } from "./controllers.ts";
-import { type FailingSeriesOptions, publishFailing } from "./failing/series.ts";
+import { type FailingSeriesOptions, publishFailing, publishSuccesses } from "./failing/series.ts";
 import { programIdOf, type ProgramStates } from "./process/program-ids.ts";
 import { CONTROLLER_STATUSES, type ControllerView } from "./report.ts";
 import {
@@ -21,7 +21,12 @@ export function publishControllers(
   read: () => JudgedControllers & { readonly programs: ProgramStates },
   options: FailingSeriesOptions,
 ): () => void {
-  let last: ReturnType<typeof read> = { controllers: [], failing: [], programs: { leases: [], removed: [] } };
+  let last: ReturnType<typeof read> = {
+    controllers: [],
+    failing: [],
+    successes: [],
+    programs: { leases: [], removed: [] },
+  };
   const stopReading = meter.onCollect(() => {
     // If the read throws, nothing shows that the findings have ended, or that the other controllers are healthy.
     const controllers = last.controllers.map((view): ControllerView =>
@@ -31,12 +36,13 @@ export function publishControllers(
     last = read();
   }, "controllers");
   const stop = collectGauges(meter, "controllers", (set) => {
-    const { controllers, failing, programs } = last;
+    const { controllers, failing, successes, programs } = last;
     for (const view of controllers) publishView(set, view);
     for (const { namespace, name, id } of programs.leases)
       set(leaseInfo, { namespace, owner_name: name, program_id: id }, 1);
     for (const id of programs.removed) set(removedInfo, { program_id: id }, 1);
     publishFailing(set, failing, options);
+    publishSuccesses(set, successes);
   });
   return () => {
     stopReading();

@@ -7,7 +7,7 @@ import type { ReportBase, Unchecked } from "../cluster/sources/index.ts";
 export interface ControllersReport extends ReportBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
-  /** The custom objects whose status reports a failure, the most urgent and then the oldest first. `?limit=` limits the list. */
+  /** The objects and schedules that aren't succeeding, the most urgent and then the oldest first. `?limit=` limits the list. */
   readonly failingObjects: readonly FailingObjectView[];
   /** Counts all of those by type, reason and state, in the same order. */
   readonly failingGroups: readonly FailingGroupView[];
@@ -126,7 +126,7 @@ export interface FailingObjectView extends ObjectName {
   /** Its type, such as `kustomizations.kustomize.toolkit.fluxcd.io`. */
   readonly resource: string;
   readonly controller: string;
-  /** One word from its status, such as `ArtifactFailed`. */
+  /** One word from its status, such as `ArtifactFailed`, or what it waits for, such as `DeletionWaiting`. */
   readonly reason: string;
   /** From its status, masked and shortened. May be empty. */
   readonly message: string;
@@ -141,8 +141,10 @@ export interface FailingObjectView extends ObjectName {
   /** Only while its type can't be read: when it was last seen failing. */
   readonly lastSeenAt?: string;
   readonly silencedUntil?: string;
-  /** Most of its controller's objects fail the same way, so the controller's finding alerts for it. */
+  /** There is evidence against its controller, so the controller's finding alerts for it. */
   readonly isOperatorProblem?: boolean;
+  /** Only for a schedule, which has the kind and the type of its runs: the name of the last one that failed. */
+  readonly lastRun?: string;
   readonly next: readonly NextStep[];
 }
 

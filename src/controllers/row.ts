@@ -16,6 +16,7 @@ import type { ControllerProcess, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
 import type { FailingObject } from "./failing/failing-object.ts";
 import type { ObjectFailures } from "./failing/object-failures.ts";
+import type { Schedules } from "./failing/schedules.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
 
@@ -26,6 +27,7 @@ export interface ControllerObjects {
   readonly waits: Waits;
   readonly loops: WriteLoops;
   readonly failures: ObjectFailures;
+  readonly schedules: Schedules;
   /** The name of its row. Without a profile, it follows from what writes the status. */
   row: string;
 }

@@ -7,7 +7,7 @@ const MAX_ROWS = 200;
 export const failingObjects: PanelSpec = {
   type: "table",
   title: "Failing objects",
-  description: `Custom objects whose status reports a failure, newest first, up to ${MAX_ROWS}. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers`,
+  description: `Objects and schedules that are failing or overdue, newest first, up to ${MAX_ROWS}. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers`,
   unit: "dtdurations",
   height: 11,
   noValue: "No object is known to be failing",

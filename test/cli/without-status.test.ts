@@ -152,9 +152,8 @@ describe.each([
     ["that a finalizer keeps is reported", [cut("a", deleted(finalizer))]],
     ["does not hide the problem of another one", [whole("a", deleted(finalizer)), cut("b")]],
   ])("%s", async (_title, items) => {
-    const { code, controllers, unread } = await askControllers(items);
-    const waitingObjects = [{ name: "a", reason: "DeletionWaiting" }];
-    expect(controllers).toMatchObject([{ status: "warning", waitingObjects }]);
+    const { code, failingObjects, unread } = await askControllers(items);
+    expect(failingObjects).toMatchObject([{ name: "a", reason: "DeletionWaiting", state: "warning" }]);
     expect([code, unread.some(({ required }) => required)]).toEqual([10, true]);
   });
 

@@ -169,10 +169,21 @@ export function widgetRow({ controllers }: ControllersReport): ControllerView | 
 
 export const QUIET = "quiet";
 
-/** All findings, each as `SEVERITY REASON` or `SEVERITY REASON (CAUSE)`. */
-export function verdictIn({ controllers }: ControllersReport): string {
-  const findings = controllers.flatMap(({ finding }) => finding ?? []);
-  const texts = findings.map(({ severity, reason, cause }) => `${severity} ${reason}${cause ? ` (${cause})` : ""}`);
+/** Returns the severity that a row's waits get: that of its finding, or that of the objects if they're the ones to alert. */
+export function severityIn({ failingObjects }: ControllersReport, row: ControllerView | undefined): string | undefined {
+  const isOwn = ({ name }: { readonly name: string }): boolean =>
+    row?.waitingObjects.some((one) => one.name === name) === true;
+  return (row?.status === "info" && failingObjects.find(isOwn)?.state) || row?.status;
+}
+
+/** All findings, each as `SEVERITY REASON` or `SEVERITY REASON (CAUSE)`. diagnoses/blame.test.ts covers who is told. */
+export function verdictIn(report: ControllersReport): string {
+  const texts = report.controllers.flatMap((row) => {
+    const { severity, reason, cause } = row.finding ?? {};
+    return reason
+      ? `${severity === "info" ? severityIn(report, row) : severity} ${reason}${cause ? ` (${cause})` : ""}`
+      : [];
+  });
   return texts.join(", ") || QUIET;
 }
 

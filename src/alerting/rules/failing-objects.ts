@@ -25,12 +25,12 @@ export const failingObjectRules: RuleGroup = {
       exprWith,
       for: "2m",
       kept: { labels: LABELS, hasOwnerLabels: true, needsSidecar: true },
-      when: "custom objects have been failing for an hour, according to their status",
-      why: "There is one alert per type, namespace and team. If most of an operator's objects fail alike, StalewatchControllerNotAnswering fires instead.",
+      when: "objects have been failing for an hour or are overdue, or the latest runs of a schedule have failed",
+      why: "There is one alert per type, namespace and team. With evidence against their operator, StalewatchControllerNotAnswering fires instead.",
       summary:
         "{{ $labels.object_kind }} objects are failing{{ with $labels.namespace }} in {{ . }}{{ end }}" +
         `{{ with ${NAMES} }}{{ with first . }}: {{ .Labels.objects }}${AS_OF_VALUE}{{ end }}{{ end }}`,
-      description: "The newest of them began to fail {{ $value | humanizeDuration }} ago.",
+      description: "The newest failure began {{ $value | humanizeDuration }} ago.",
       next: inSidecar("stalewatch controllers {{ $labels.resource }}{{ with $labels.namespace }} -n {{ . }}{{ end }}"),
       page: "show=objects{{ with $labels.namespace }}&namespace={{ . | urlquery }}{{ end }}",
     },

@@ -61,7 +61,7 @@ export function controllersListing(
     const isCalm = known.length > 0 && !controllers.some(hasProblem) && !summarizeFailing(report);
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
-      ...renderDetails(controllers),
+      ...renderDetails(controllers.filter((one) => !isAboutListedObjects(one, report))),
       ...renderFailingObjects(report, SHOWN),
       ...(isWide ? typeCoverage(report).lists.map(renderTypes) : []),
       isCalm ? UNLISTED + summary : summary,
@@ -111,6 +111,11 @@ function rowOf(controller: ControllerView, isForScripts: boolean = false): reado
 
 export function statusOf({ status, finding }: ControllerView): string {
   return finding?.silencedUntil === undefined ? status : "silenced";
+}
+
+/** Whether a row only has a remark about objects that have a paragraph of their own. */
+function isAboutListedObjects({ name, finding }: ControllerView, { failingObjects }: ControllersReport): boolean {
+  return finding?.severity === "info" && !finding.cause && failingObjects.some(({ controller }) => controller === name);
 }
 
 /** Controllers of one program share their details if these are the same, as when it has stopped. */

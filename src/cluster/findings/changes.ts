@@ -48,6 +48,20 @@ export function removeFinalizers(pod: ChangeTarget): NextStep {
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 
+/** `type` is that of the object, such as `widgets.example.com`. The command fails if another finalizer has moved to `index`. */
+export function removeFinalizer({ metadata }: ChangeTarget, type: string, finalizer: string, index: number): NextStep {
+  const path = `/metadata/finalizers/${index}`;
+  const steps = jsonWord([
+    { op: "test", path, value: finalizer },
+    { op: "remove", path },
+  ]);
+  const command = metadata.namespace === undefined ? "kubectl" : shell`kubectl -n ${metadata.namespace}`;
+  return {
+    text: "If the operator is gone for good, remove its finalizer. That skips its cleanup, so whatever it created for this object, such as volumes or cloud resources, may stay until you delete it by hand.",
+    command: `${command} ${shell`patch ${type} ${metadata.name} --type=json -p ${steps}`}`,
+  };
+}
+
 export function deleteLeader(lease: ChangeTarget, pod: string): NextStep {
   return {
     text: "If it hangs, delete its pod, so that another pod can become the leader. That interrupts its work, and you lose its log.",

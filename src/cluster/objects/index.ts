@@ -128,7 +128,14 @@ export {
 export * from "./job/rejected-pods.ts";
 export * from "./job/run-events.ts";
 export { comparableDurations, historyAround, historyOf, jobsOfWorkload, runsOf } from "./job/run-history.ts";
-export { expectedWithinMs, graceByRecord, graceBySchedule, INFO_AFTER_MS, isFrequent } from "./job/rhythm.ts";
+export {
+  expectedWithinMs,
+  graceByRecord,
+  graceBySchedule,
+  graceOfRuns,
+  INFO_AFTER_MS,
+  isFrequent,
+} from "./job/rhythm.ts";
 export type { LastingFailure } from "./job/input-results.ts";
 export { RecordOfRuns, type SavedRuns } from "./job/run-record.ts";
 export { type FinishedRun, STOPPED_AFTER_MS, toFinishedRun } from "./job/finished-run.ts";

@@ -37,6 +37,8 @@ export interface Digest extends KubeObject, LatestWrites {
   /** What its deletion waits for, and the condition that says why. */
   readonly finalizer?: string | undefined;
   readonly obstacle?: string | undefined;
+  /** The position of `finalizer` in the metadata, if it isn't the first. */
+  readonly finalizerIndex?: number;
   /** The kind of an object that its spec refers to, as in `sourceRef`. */
   readonly refersTo?: string | undefined;
   /** Since when a workload has had no ready pod. */
@@ -71,10 +73,27 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly isFinished?: boolean;
   /** Its status is that of an object that runs once, so a failed one of its type won't recover either. */
   readonly showsRun?: boolean;
+  /** Only for a custom object. */
+  readonly parent?: Parent;
+  /** Only for a run with a parent. */
+  readonly succeededAt?: number;
+  /** Only without a `failure`: what the status says about unfinished work or a deletion. Masked and shortened, and never in a metric. */
+  readonly message?: string;
   /** Only for a custom object: its status says that it's ready, and isn't about an older spec. */
   readonly isReady?: boolean;
   /** Its conditions have an unknown form, so it may be failing. */
   readonly isStatusUnreadable?: boolean;
+}
+
+/** A custom object's owner, or else what a label names as its schedule. */
+export interface Parent {
+  readonly name: string;
+  /** In lower case. For a label, it's a guess from the key. */
+  readonly kind: string;
+  /** The project that its API group belongs to, such as `velero.io`. */
+  readonly domain: string;
+  /** Only for an owner. */
+  readonly uid?: string;
 }
 
 interface ObjectFault {

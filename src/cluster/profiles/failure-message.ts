@@ -10,15 +10,11 @@ import type { Digest } from "./digest.ts";
 
 const MAX_MESSAGE_LENGTH = 200;
 
-export interface FailureMessage {
+interface FailureMessage {
   /** Masked and shortened. */
   readonly text: string;
   /** Set only if `text` was shortened. They represent the whole message in a comparison. */
   readonly hashes?: readonly string[] | undefined;
-}
-
-interface FailedObject extends FailureMessage {
-  readonly object: Digest;
 }
 
 /** Masks and shortens a message. The copy does not keep the whole message in memory. */
@@ -38,15 +34,16 @@ export function failureMessage(message: string, object: Digest): FailureMessage 
 }
 
 /** Whether the messages differ only where each has the name of its object or namespace, or a word with a digit. */
-export function failAlike(first: FailedObject, second: FailedObject): boolean {
-  if (first.text === second.text && !first.hashes) return true;
-  if (first.hashes && second.hashes) return first.hashes.some((hash) => second.hashes?.includes(hash));
-  const words = wordsOf(first.text);
-  const others = wordsOf(second.text);
+export function failAlike(first: Digest, second: Digest): boolean {
+  if (first.failureHashes && second.failureHashes)
+    return first.failureHashes.some((hash) => second.failureHashes?.includes(hash));
+  if (first.failure === second.failure) return true;
+  const words = wordsOf(first.failure ?? "");
+  const others = wordsOf(second.failure ?? "");
   if (words.length !== others.length) return false;
   return words.every((word, index) => {
     const other = others[index] ?? "";
-    return word === other || (mayVary(word, first.object) && mayVary(other, second.object));
+    return word === other || (mayVary(word, first) && mayVary(other, second));
   });
 }
 

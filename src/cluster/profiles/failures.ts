@@ -15,9 +15,9 @@ type FailureFields = Pick<Digest, "fault" | "failure" | "failureHashes" | "faile
  */
 export function failureIn(json: Json, digest: Digest): FailureFields {
   const found = faultIn(json) ?? unreadinessIn(json);
-  const message = found?.message || messageIn(json) || found?.name || wholePhaseIn(json);
+  const message = [found?.message, messageIn(json), found?.name].find(Boolean) ?? wholePhaseIn(json);
   const { text, hashes } = failureMessage(message, digest);
-  const fault = { ...storedFault(found, digest), ...omitUndefined({ end: endOfFault(json) }) };
+  const fault = { ...storedFault(json, found, digest), ...omitUndefined({ end: endOfFault(json) }) };
   if (!text) return { fault };
   const hasError = found?.isError === true || mentionsError(proseOf(text));
   const failedAt = hasError && !found?.mayPass && !isFinishedIn(json) ? fault.at : undefined;
@@ -25,43 +25,53 @@ export function failureIn(json: Json, digest: Digest): FailureFields {
   return omitUndefined({ fault, failure: text, failureHashes: hashes, failedAt, mayHaveEnded });
 }
 
-function storedFault(found: Fault | undefined, { wanted, handled, statusWrite }: Digest): NonNullable<Digest["fault"]> {
+function storedFault(
+  json: Json,
+  found: Fault | undefined,
+  { wanted, handled, statusWrite }: Digest,
+): NonNullable<Digest["fault"]> {
   const isOutdated = found?.generation !== undefined && Number(handled) < Number(wanted);
   return {
     // The copy does not keep the object in memory.
     reason: found && isName(found.reason) ? structuredClone(found.reason) : "Failing",
-    ...omitUndefined({ at: found?.at || statusWrite?.at }),
+    ...omitUndefined({ at: found?.at || (endTimeIn(json) ?? statusWrite?.at) }),
     ...(isOutdated && { isOutdated }),
   };
 }
 
-const ENDED = /^(?:Succeeded|Completed?|Finished)$/;
-const END_TIME = /^(?:completionTime(?:stamp)?|completed(?:At)?|finishedAt|stoppedAt|endTime)$/;
+const ENDED = /^(?:Succeeded|Completed?|Finished)$/i;
+const END_TIME = /^(?:(?:completion|end|finish|termination)Time(?:stamp)?|completed(?:At)?|finishedAt|stoppedAt)$/;
 
 /** Whether an object that runs once says that it has succeeded or failed for good, in its phase, a condition or the time of its end. */
 export function isFinishedIn(json: Json): boolean {
-  if (hasEndTime(json) || scalarText(mapIn(json, "status")["terminalState"]) || ENDED.test(phaseIn(json))) return true;
+  if (endTimeIn(json) || scalarText(mapIn(json, "status")["terminalState"]) || ENDED.test(phaseIn(json))) return true;
   return conditionsIn(json).some((condition) => condition.status === "True" && ENDED.test(condition.type));
 }
 
 /** Whether an object shows that its type runs once. The phase `Succeeded` doesn't, because it's also the steady state of some lasting types. */
 export function showsRunIn(json: Json): boolean {
   const hasEndCondition = conditionsIn(json).some(({ type }) => ENDED.test(type));
-  return hasEndTime(json) || hasEndCondition || /^(?:Completed?|Finished)$/i.test(outcomeIn(json));
+  return endTimeIn(json) !== undefined || hasEndCondition || /^(?:Completed?|Finished)$/i.test(outcomeIn(json));
 }
 
 function outcomeIn(json: Json): string {
   return phaseIn(json) || phaseIn({ status: mapIn(mapIn(json, "status"), "state") });
 }
 
-function hasEndTime(json: Json): boolean {
-  return hasTime(mapIn(json, "status"), END_TIME);
+/** Returns when a finished run without a fault ended, unless someone has stopped it. */
+export function successIn(json: Json, { statusWrite, createdAt }: Digest): number | undefined {
+  const wasStopped = /cancel|skip|stop|terminat/i.test(outcomeIn(json));
+  return wasStopped ? undefined : (endTimeIn(json) ?? statusWrite?.at ?? createdAt);
 }
 
-function hasTime(part: Json, name: RegExp): boolean {
-  return Object.entries(part).some(
-    ([key, value]) => name.test(key) && typeof value === "string" && (timestampMs(value) ?? 0) > 0,
-  );
+function endTimeIn(json: Json): number | undefined {
+  return timeIn(mapIn(json, "status"), END_TIME);
+}
+
+function timeIn(part: Json, name: RegExp): number | undefined {
+  return Object.entries(part)
+    .map(([key, value]) => (name.test(key) && typeof value === "string" ? timestampMs(value) : undefined))
+    .find((ms) => ms !== undefined && ms > 0);
 }
 
 const FAILURE_TIME = /^(?:end|failure|finish|termination)Time(?:stamp)?$/;
@@ -69,10 +79,10 @@ const FAILURE_TIME = /^(?:end|failure|finish|termination)Time(?:stamp)?$/;
 /** An object that reports its health may describe a past operation in a part such as `migrationState`, so only its own time counts. */
 function endOfFault(json: Json): NonNullable<Digest["fault"]>["end"] {
   const status = mapIn(json, "status");
-  if (hasTime(status, FAILURE_TIME)) return "certain";
+  if (timeIn(status, FAILURE_TIME)) return "certain";
   if (!/^(?:failed|error|errored)$/i.test(outcomeIn(json)) || isLongLived(conditionsIn(json))) return undefined;
   const parts = Object.keys(status).filter((key) => /^(?!last|previous)\w+State$/.test(key));
-  return parts.some((key) => hasTime(mapIn(status, key), FAILURE_TIME)) ? "certain" : "possible";
+  return parts.some((key) => timeIn(mapIn(status, key), FAILURE_TIME)) ? "certain" : "possible";
 }
 
 /**

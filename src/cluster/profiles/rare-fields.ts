@@ -1,11 +1,13 @@
 import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
 import { isOfKubernetes } from "../../library/kube/index.ts";
 import { scalarText, timestampMs } from "../expressions/index.ts";
-import { hasUnreadableConditions, mapIn } from "./conditions.ts";
+import { AT_WORK, conditionsIn, hasUnreadableConditions, HEALTH, mapIn, type ParsedCondition } from "./conditions.ts";
 import { hasInactivePauseSwitch, isReadyIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
-import { failureIn, isFinishedIn, showsRunIn } from "./failures.ts";
+import { failureIn, isFinishedIn, showsRunIn, successIn } from "./failures.ts";
+import { quotable } from "./failure-message.ts";
+import { parentIn } from "./parent.ts";
 import { builtInProfiles } from "./built-in.ts";
-import { faultIn } from "./faults.ts";
+import { faultIn, messageIn } from "./faults.ts";
 import { copiesIn } from "./copies.ts";
 import type { ReplicaCounts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
@@ -21,20 +23,54 @@ export function rareFieldsIn(json: Json, digest: Digest, profile: Profile, isAss
   const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
-  if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
+  if (isOfKubernetes(group))
+    return omitUndefined({
+      copies,
+      counts: digest.workload?.owner && countsIn(json),
+      ...deletionFieldsIn(json, digest),
+    });
+  const errors = errorsIn(json, digest, profile.failing === undefined || builtInProfiles.includes(profile));
   return omitUndefined({
     copies,
-    ...errorsIn(json, digest, profile.failing === undefined || builtInProfiles.includes(profile)),
-    ...endIn(json),
-    isReady: (isActive && isReadyIn(json, digest)) || undefined,
+    ...errors,
+    ...progressIn(json, digest, parentIn(json, group), errors.fault !== undefined),
+    ...deletionFieldsIn(json, digest),
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),
   });
 }
 
-function endIn(json: Json): RareFields {
-  return { ...(isFinishedIn(json) && { isFinished: true }), ...(showsRunIn(json) && { showsRun: true }) };
+/** Reads how far a custom object has come. */
+function progressIn(json: Json, digest: Digest, parent: Digest["parent"], hasFault: boolean): RareFields {
+  const isFine = digest.state === "active" && !hasFault;
+  const isReady = digest.state === "active" && isReadyIn(json, digest);
+  const isFinished = isFinishedIn(json);
+  const isUnderway = digest.work ?? (parent?.uid && !isReady && !isFinished);
+  return omitUndefined({
+    parent,
+    succeededAt: isFine && isFinished && parent ? successIn(json, digest) : undefined,
+    message: isFine && isUnderway ? explanationIn(json) : undefined,
+    isReady: isReady || undefined,
+    isFinished: isFinished || undefined,
+    showsRun: showsRunIn(json) || undefined,
+  });
+}
+
+function deletionFieldsIn(json: Json, { finalizer }: Digest): RareFields {
+  if (finalizer === undefined) return {};
+  const index = [mapIn(json, "metadata")["finalizers"]].flat().indexOf(finalizer);
+  return omitUndefined({ message: explanationIn(json), finalizerIndex: index > 0 ? index : undefined });
+}
+
+function explains({ type, status, message }: ParsedCondition): boolean {
+  return message !== "" && (status === "True" ? AT_WORK.test(type) || type.endsWith("Remaining") : HEALTH.test(type));
+}
+
+/** Returns what an object says about why it isn't done. */
+function explanationIn(json: Json): string | undefined {
+  const message = conditionsIn(json).find(explains)?.message ?? messageIn(json);
+  return message && quotable(message);
 }
 
 /**

@@ -1,33 +1,27 @@
 import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
-import { groupVersionOf } from "../../library/kube/index.ts";
 import { scalarText } from "../expressions/index.ts";
 import { mapIn } from "./conditions.ts";
 import type { WorkloadFacts } from "./digest.ts";
 import { namespaceScopeIn } from "./namespace-scope.ts";
+import { ownerIn } from "./parent.ts";
 
 /** Reads what links a workload to the controller that it may run: its ServiceAccount, owner, releases and watched namespaces. */
 export function workloadFactsIn(json: Json): WorkloadFacts {
   const metadata = mapIn(json, "metadata");
   const spec = mapIn(json, "spec");
   const pod = mapIn(mapIn(spec, "template"), "spec");
+  const owner = ownerIn(metadata);
   const releases = releasesIn(metadata);
   const isStalewatch = [metadata["name"], mapIn(metadata, "labels")["app.kubernetes.io/name"]].includes("stalewatch");
   const scope = namespaceScopeIn(mapIn(spec, "template"), scalarText(metadata["namespace"]) ?? "");
   return {
     account: scalarText(pod["serviceAccountName"]) || scalarText(pod["serviceAccount"]) || "default",
-    ...omitUndefined({ selector: selectorText(mapIn(spec, "selector")) || undefined, owner: ownerIn(metadata) }),
+    ...omitUndefined({ selector: selectorText(mapIn(spec, "selector")) || undefined }),
+    ...(owner && { owner: { type: `${owner.group}/${owner.kind}`, uid: owner.uid } }),
     ...(releases.length > 0 && { releases }),
     ...(isStalewatch && { isStalewatch }),
     ...(scope && { scope }),
   };
-}
-
-function ownerIn(metadata: Json): WorkloadFacts["owner"] {
-  const owners = recordsIn(metadata["ownerReferences"]);
-  const owner = owners.find(({ controller }) => controller === true) ?? owners[0];
-  if (!owner) return undefined;
-  const { group } = groupVersionOf(scalarText(owner["apiVersion"]) ?? "");
-  return { type: `${group}/${scalarText(owner["kind"])}`, uid: scalarText(owner["uid"]) ?? "" };
 }
 
 const OLM_LABEL = "operators.coreos.com/";

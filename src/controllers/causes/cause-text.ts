@@ -11,8 +11,6 @@ export interface CauseText extends Pick<ControllerFinding, "ruledOut" | "notChec
   readonly textWithoutLog?: string;
   /** A sentence that quotes an object or an Event. Only `why` has it, because a message becomes the label of a metric. */
   readonly quote?: string;
-  /** The controller works and the objects are at fault, so the finding gets severity info. */
-  readonly isRemark?: true;
   /** The next steps. The first one is read-only. */
   readonly next: readonly NextStep[];
 }

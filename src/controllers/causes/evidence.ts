@@ -2,7 +2,7 @@
 //
 // Suppose that Widgets have been waiting since 10:00, and the log has had a "forbidden" error since 08:00. If the
 // controller reconciled a Widget at 09:00, that error evidently didn't stop it, so it isn't the cause. `belongsTo`
-// makes such comparisons, and `ORDER` ranks whatever is left.
+// makes such comparisons, and `WEIGHTS` ranks whatever is left.
 import { type DeepReadonly, keyOf, type KubeObject } from "../../library/kube/index.ts";
 import type { QuotedLogLine } from "../../cluster/findings/index.ts";
 import { countedFrom, type Wait } from "../../cluster/profiles/index.ts";
@@ -11,38 +11,42 @@ import type { ControllerObjects } from "../row.ts";
 import type { CauseText } from "./cause-text.ts";
 import type { RefusalReport } from "./report.ts";
 
-/** The first that fits is the cause. What stops a whole program comes before what stops one object, and a suspicion comes last. */
-const ORDER = [
-  "out-of-memory",
-  "fatal-panic",
-  "fatal-refusal",
-  "fatal-error",
-  "pod-down",
-  "other-namespace",
-  "refused-client",
-  "quoted-refusal",
-  "refused-request",
-  "lost-right",
-  "lost-subresource",
-  "failing-client",
-  "panic",
-  "hung-worker",
-  "failing-requests",
-  "throttled",
-  "deep-queue",
-  "reported-error",
-  "failed-reconcile",
-  "unclear-401",
-  "failing-reconciles",
-  "reaction",
-  "possible-namespace",
-  "repeated-error",
-  "restart",
-  "frozen-watch",
-  "shared-failure",
-] as const;
+/**
+ * The first that fits is the cause. What stops a whole program comes before what stops one object. If the waits themselves
+ * don't count against the controller, a `proof` still does, an `explanation` is only shown, and a `suspicion` is dropped.
+ */
+export const WEIGHTS = {
+  "out-of-memory": "proof",
+  "fatal-panic": "proof",
+  "fatal-refusal": "proof",
+  "fatal-error": "proof",
+  "pod-down": "proof",
+  "other-namespace": "explanation",
+  "refused-client": "proof",
+  "quoted-refusal": "proof",
+  "refused-request": "proof",
+  "lost-right": "proof",
+  "lost-subresource": "proof",
+  "failing-client": "proof",
+  panic: "proof",
+  "hung-worker": "proof",
+  "failing-requests": "proof",
+  throttled: "proof",
+  "deep-queue": "proof",
+  "failed-reconcile": "explanation",
+  "unclear-401": "suspicion",
+  "failing-reconciles": "explanation",
+  reaction: "suspicion",
+  "possible-namespace": "explanation",
+  "repeated-error": "suspicion",
+  restart: "suspicion",
+  "frozen-watch": "suspicion",
+  "shared-failure": "suspicion",
+} as const;
 
-export type EvidenceKind = (typeof ORDER)[number];
+export type EvidenceKind = keyof typeof WEIGHTS;
+
+const ORDER = Object.keys(WEIGHTS);
 
 export type CauseEvidence = EvidenceOccurrence & EvidenceText;
 

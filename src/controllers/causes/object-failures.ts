@@ -3,51 +3,30 @@
 // Some operators leave the status untouched when a reconcile fails, and only emit a Warning Event. The object then
 // looks ignored. An Event counts as the explanation if this controller may have written it, and it was last seen after
 // the wait began.
-import { oneLine } from "../../library/base/index.ts";
 import { type DeepReadonly, type Event, keyOf } from "../../library/kube/index.ts";
-import { firstMs, lastMs } from "../../cluster/objects/index.ts";
-import {
-  type Digest,
-  type FailureMessage,
-  failureMessage,
-  type ProfiledType,
-  type Wait,
-} from "../../cluster/profiles/index.ts";
-import { objectText } from "../followed/object-text.ts";
+import { lastMs } from "../../cluster/objects/index.ts";
+import { type Digest, type ProfiledType, quotable, type Wait } from "../../cluster/profiles/index.ts";
 import { distinctWords } from "../process/names.ts";
 import type { AppsWorkload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 import { SLACK_MS } from "./evidence.ts";
 import { keyOfSubject } from "./refusals.ts";
 
-export interface ObjectFailure extends FailureMessage {
-  readonly object: Digest;
-  /** Wall time in milliseconds. Undefined if the failure must not raise a finding. */
-  readonly since: number | undefined;
-}
-
-export function quoteFailure(kind: string, { object, text }: ObjectFailure): string {
-  return oneLine(`${object.failure === text ? "" : "An Event of "}${objectText(kind, object)} says: ${text}`);
-}
-
-/** Returns the latest Warning Event that the program emitted for each waiting change. */
+/** Returns the message of the latest Warning Event that the program emitted for each waiting change. */
 export function failuresInEvents(
   waits: readonly Wait[],
   type: ProfiledType,
   workload: AppsWorkload | undefined,
   context: QueryContext,
-): ReadonlyMap<Digest, ObjectFailure> {
-  const failures = new Map<Digest, ObjectFailure>();
+): ReadonlyMap<Digest, string> {
+  const failures = new Map<Digest, string>();
   if (!workload || waits.length === 0) return failures;
   const warnings = eventsOfProgram(waits, type, workload, context).filter((event) => event.type === "Warning");
   const byObject = Map.groupBy(warnings, keyOfSubject);
   for (const { object, reason, sinceMs } of waits) {
     const event = byObject.get(keyOf(object.metadata))?.toSorted((a, b) => lastMs(b) - lastMs(a))[0];
     const isChange = reason === "NeverReconciled" || reason === "ChangeNotAcknowledged";
-    if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS) {
-      const since = Math.max(sinceMs, firstMs(event));
-      failures.set(object, { object, ...failureMessage(event.message ?? "", object), since });
-    }
+    if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS) failures.set(object, quotable(event.message ?? ""));
   }
   return failures;
 }

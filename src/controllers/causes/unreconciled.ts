@@ -15,7 +15,7 @@ import { type CauseEvidence, stateEvidence, SLACK_MS } from "./evidence.ts";
 import type { CauseText } from "./cause-text.ts";
 import { evidenceInMetrics, failingReconciles } from "./metrics.ts";
 import { lastingRefusal } from "./log.ts";
-import { eventsOfProgram, failuresInEvents, quoteFailure } from "./object-failures.ts";
+import { eventsOfProgram, failuresInEvents } from "./object-failures.ts";
 import { otherNamespace } from "./other-namespace.ts";
 import { logStep, saveLogStep } from "./pods.ts";
 import type { ProgramFacts } from "./program.ts";
@@ -30,9 +30,6 @@ const FROM_WATCH: ReadonlySet<Wait["reason"]> = new Set([
 ]);
 /** An Event that follows a change within this time is a reaction to it. A later one may come from a timer. */
 const REACTION_MS = 10_000;
-
-/** With this many waiting objects, Warning Events no longer count as a user's mistakes. */
-const MANY = 5;
 
 interface SilentProgram extends ProgramFacts {
   readonly workload: AppsWorkload;
@@ -51,20 +48,18 @@ export function explainNoAnswer(
   const queue = waiting.type.profile.queue ?? waiting.type.kind.toLowerCase();
   const measured = program.metrics && { metrics: program.metrics, workload, pods: program.pods };
   const failing = measured && failingReconciles(measured, queue);
-  const known = [
-    ...otherNamespace(waiting.assessment.due, program, now),
-    ...findReportedErrors(silent, context),
-    ...(measured ? evidenceInMetrics(measured, queue, now) : []),
-  ];
   const reaction = findReaction(silent, context);
-  if (!looksUnseen(waiting) || reaction.length > 0)
-    return [...known, ...(failing ? [stateEvidence("failing-reconciles", failing, now)] : []), ...reaction];
+  const mayBeFrozen = looksUnseen(waiting) && reaction.length === 0;
   // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
-  const either = failing && { text: `${failing.text}, but its watch may also have stopped`, next: failing.next };
+  const errors =
+    failing && mayBeFrozen
+      ? { text: `${failing.text}, but its watch may also have stopped`, next: failing.next }
+      : failing;
   return [
-    ...known,
-    ...(either ? [stateEvidence("failing-reconciles", either, now)] : []),
-    ...suspectWatch(silent, context),
+    ...otherNamespace(waiting.assessment.due, program, now),
+    ...(measured ? evidenceInMetrics(measured, queue, now) : []),
+    ...(errors ? [stateEvidence("failing-reconciles", errors, now)] : []),
+    ...(mayBeFrozen ? suspectWatch(silent, context) : reaction),
   ];
 }
 
@@ -72,21 +67,6 @@ export function explainNoAnswer(
 function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
   const hasUnseen = due.some(({ reason, isHeld, isRemark }) => FROM_WATCH.has(reason) && !isHeld && !isRemark);
   return pattern === "silent" && hasUnseen && !due.some(({ reason }) => reason === "WorkOverdue");
-}
-
-/**
- * Reduces the waits to a remark if each object has a Warning Event, because that's all that some controllers do about
- * an invalid object.
- */
-function findReportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
-  const { type, assessment } = silent.waiting;
-  const failures = failuresInEvents(assessment.due, type, silent.workload, context);
-  const [oldest] = failures.values();
-  const isAll = assessment.due.length < MANY && assessment.due.every(({ object }) => failures.has(object));
-  if (!oldest || !isAll || type.policy.hasProfile) return [];
-  const text = "it recorded a Warning Event instead";
-  const quote = quoteFailure(type.kind, oldest);
-  return [stateEvidence("reported-error", { text, quote, next: [], isRemark: true }, context.now)];
 }
 
 function findReaction(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {

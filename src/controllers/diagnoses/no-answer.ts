@@ -22,7 +22,7 @@ export function noAnswerProblem(given: WaitsOfType, context: QueryContext): Cont
   const [oldest] = assessment.due;
   const { now } = context;
   if (!oldest) return undefined;
-  const { severity, cause, remark, next, isOwnFault } = rateWaits(given, context);
+  const { severity, cause, remark, next, isOwnFault, isUnproven = false } = rateWaits(given, context);
   if (severity === undefined) return undefined;
   const { leaseFinding, stoppedAt } = row.process;
   const blamedDependency = stoppedAt === undefined ? dependency : undefined;
@@ -36,7 +36,7 @@ export function noAnswerProblem(given: WaitsOfType, context: QueryContext): Cont
     message: oneLine(`${describeWaits(type, assessment, oldest, now)}${reportRemark(oldest)}${remark}`),
     cause,
     next: isOwnFault || blamedDependency ? next : [],
-    waiting: { type, assessment, isAboutObjects: !isOwnFault && !blamedDependency },
+    waiting: { type, assessment, isAboutObjects: !isOwnFault && !blamedDependency, isUnproven },
     dependsOnOther: blamedDependency !== undefined,
     ...causeOfController({ stoppedDependency: blamedDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
     ...omitUndefined({ silencedUntil: until }),

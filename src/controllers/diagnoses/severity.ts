@@ -21,6 +21,8 @@ export interface WaitsOfType {
   readonly objects: ControllerObjects;
   readonly row: ControllerRow;
   readonly assessment: WaitAssessment;
+  /** Whether the waits themselves are evidence against the controller (see blame.ts). */
+  readonly isBlamed: boolean;
   /** A stopped controller whose objects the waiting ones need. */
   readonly dependency: ControllerRow | undefined;
 }
@@ -30,6 +32,7 @@ interface WaitRating extends ProcessDiagnosis {
   readonly severity: Severity | undefined;
   /** The evidence is about the controller, and not only about these objects. */
   readonly isOwnFault: boolean;
+  readonly isUnproven?: true;
 }
 
 export function isTested({ controller, waits: { type } }: ControllerObjects): boolean {
@@ -69,9 +72,6 @@ function rateByProcess(
   { row: { process }, assessment, dependency }: WaitsOfType,
   context: QueryContext,
 ): CappedRating | undefined {
-  // Nothing will ever remove the finalizers of an uninstalled controller.
-  const blocksDeletion = assessment.due.some(({ reason }) => reason === "DeletionWaiting");
-  if (process.state === "uninstalled" && blocksDeletion) return { limit: "warning" };
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
   if (dependency && process.stoppedAt === undefined) {
     const { name } = withShownName({ ...dependency, workload: workloadView(dependency.process) });
@@ -86,24 +86,45 @@ function rateByProcess(
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 
-function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context: QueryContext): CappedRating {
+const UNPROVEN = { ...ABOUT_OBJECTS, limit: "info", isUnproven: true } as const;
+
+function rateByObjects(given: WaitsOfType, diagnosis: ProcessDiagnosis, context: QueryContext): CappedRating {
   const { objects, row, assessment } = given;
   const { pattern, due } = assessment;
-  const { reactsAtOnce, isRequested } = objects.waits.type.policy;
+  const { group, policy } = objects.waits.type;
   // Without a profile, one object may be one that its controller cannot handle.
-  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!reactsAtOnce && due.length === 1);
+  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!policy.reactsAtOnce && due.length === 1);
   const presence = judgePresence(objects, row.process, context.recentFrom);
-  // A deletion that hangs is a problem even if its controller is gone.
-  const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
-  // Users don't change the leftovers of an uninstalled controller, so a recent change means that someone expects it to
-  // run.
-  const matters = isRequested
-    ? isAboutObjects && (isDeletion || pattern !== "held")
-    : isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom);
-  if (presence === "none" && !matters) return { ...notInstalled(objects), limit: "info" };
+  // People delete an operator's objects along with it, but the control plane stays.
+  const mayBeOrphans = !isOfKubernetes(group) && due.every(({ object }) => object.deletedAt && object.hasFinalizer);
+  if (presence === "none" && (mayBeOrphans || areLeftovers(given, isAboutObjects, context)))
+    return { ...notInstalled(objects), limit: "info" };
+  if ((mayBeOrphans && presence === "likely") || !hasEvidence(given, diagnosis)) return UNPROVEN;
   if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
   if (presence === "certain") return { limit: mayBeCritical(given, context) ? "critical" : "warning" };
-  return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should be running" };
+  return {
+    limit: "warning",
+    remark: diagnosis.remark || ", and no lease or Deployment shows whether it should be running",
+  };
+}
+
+/** Users don't change the leftovers of an uninstalled controller, so a recent change means that someone expects it to run. */
+function areLeftovers(
+  { objects, assessment: { pattern, due } }: WaitsOfType,
+  isAboutObjects: boolean,
+  { recentFrom }: QueryContext,
+): boolean {
+  if (due.every(({ reason }) => reason === "DeletionWaiting")) return false;
+  if (objects.waits.type.policy.isRequested) return !isAboutObjects || pattern === "held";
+  return due.every(({ sinceMs }) => sinceMs < recentFrom);
+}
+
+/** A target's metrics count too. An empty queue doesn't, because an object that's meant for someone else never enters it. */
+function hasEvidence({ isBlamed, assessment }: WaitsOfType, { cause }: ProcessDiagnosis): boolean {
+  return (
+    isBlamed ||
+    (assessment.pattern !== "held" && (cause === "stale-cache" || cause === "hung-worker" || cause === "deep-queue"))
+  );
 }
 
 /** Judges how sure we are that the controller is installed. */

@@ -6,7 +6,7 @@ import { omitUndefined, oneLine } from "../../library/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import type { QuotedLogLine } from "../../cluster/findings/index.ts";
 import { explainCause } from "../causes/cause.ts";
-import { selectCauses, type CauseEvidence, problemScope } from "../causes/evidence.ts";
+import { selectCauses, type CauseEvidence, problemScope, WEIGHTS } from "../causes/evidence.ts";
 import type { CauseText } from "../causes/cause-text.ts";
 import { logStep } from "../causes/pods.ts";
 import type { ProgramFacts } from "../causes/program.ts";
@@ -21,9 +21,9 @@ export interface ExplainedProblem {
   readonly line?: QuotedLogLine | undefined;
 }
 
-export function needsCause({ check, severity, cause, dependsOnOther }: ControllerProblem): boolean {
+export function needsCause({ check, severity, cause, dependsOnOther, waiting }: ControllerProblem): boolean {
   if (check !== noAnswer.id || dependsOnOther || cause === "scaled-to-zero" || cause === "not-installed") return false;
-  return severity !== "info";
+  return (waiting?.isUnproven ? waiting.assessment.severity : severity) !== "info";
 }
 
 export function withCause(
@@ -36,12 +36,13 @@ export function withCause(
     problem.waiting?.assessment.due ?? [],
     program.byType,
   );
-  const fitting = selectCauses(trouble, all);
+  const isUnproven = problem.waiting?.isUnproven === true;
+  const fitting = selectCauses(trouble, all).filter(({ kind }) => !isUnproven || WEIGHTS[kind] !== "suspicion");
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };
   const { line, ...explanation } = explainCause(cause, fitting, program.process);
-  const { cause: name = problem.cause, next, ruledOut, notChecked, isRemark } = explanation;
-  const severity = isRemark ? "info" : problem.severity;
+  const { cause: name = problem.cause, next, ruledOut, notChecked } = explanation;
+  const severity = isUnproven && WEIGHTS[cause.kind] === "proof" ? "warning" : problem.severity;
   const rest = { next, severity, ...omitUndefined({ ruledOut, notChecked }) };
   return {
     problem: { ...problem, ...rest, ...causeMessages(problem.message, explanation), cause: name },

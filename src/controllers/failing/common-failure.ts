@@ -3,11 +3,17 @@
 import { isOfKubernetes } from "../../library/kube/index.ts";
 import { type Digest, failAlike } from "../../cluster/profiles/index.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
-import { isSuperseded, type TrackedFailure } from "./object-failures.ts";
-import { finishedTestOf } from "./finished.ts";
+import { hasEnded, isSuperseded, type TrackedFailure } from "./object-failures.ts";
 
 /** Fewer objects can share a message by chance. */
 export const MIN_OBJECTS = 3;
+
+/** Objects that are unready without an error may just need a while, as after the restart of a service. */
+const UNREADY_MS = 15 * 60_000;
+
+export function areMost(count: number, total: number): boolean {
+  return count >= MIN_OBJECTS && count > total / 2;
+}
 
 export interface CommonFailure {
   /** The oldest failure first. */
@@ -21,25 +27,23 @@ export interface CommonFailure {
 
 export function findCommonFailure(
   byType: readonly ControllerObjects[],
-  { isSelected, recentFrom }: Pick<QueryContext, "isSelected" | "recentFrom">,
+  { isSelected, recentFrom, now }: Pick<QueryContext, "isSelected" | "recentFrom" | "now">,
 ): CommonFailure | undefined {
-  const errors = byType.flatMap((objects) => {
-    const own = objects.failures
-      .all()
-      .filter((one) => one.failed.failedAt !== undefined && isSelected(one.failed) && !isSuperseded(one));
-    const isFinished = finishedTestOf(objects);
-    // What may be a run that failed long ago says nothing about its controller today.
-    const isOver = (object: Digest): boolean =>
-      isFinished(object) || (object.mayHaveEnded === true && (object.failedAt ?? 0) < recentFrom);
-    return own.flatMap((one) =>
-      isOver(one.failed) ? [] : { ...one, objects, sinceMs: objects.failures.sinceOf(one.object) },
-    );
-  });
+  const errors = byType.flatMap((objects) =>
+    objects.failures.all().flatMap((one) => {
+      const { failure, failedAt, mayHaveEnded, work } = one.failed;
+      const sinceMs = objects.failures.sinceOf(one.object);
+      const counts = failedAt !== undefined || (failure !== undefined && !work && now - (sinceMs ?? now) >= UNREADY_MS);
+      // What may be a run that failed long ago says nothing about its controller today.
+      const isOver = hasEnded(one.failed, objects.waits) || (mayHaveEnded && (failedAt ?? 0) < recentFrom);
+      return counts && !isOver && isSelected(one.failed) && !isSuperseded(one) ? { ...one, objects, sinceMs } : [];
+    }),
+  );
   if (errors.length < MIN_OBJECTS) return undefined;
   const total = byType.reduce((sum, objects) => sum + countLive(objects, isSelected), 0);
-  const candidate = errors.length > total / 2 ? findMajority(errors) : undefined;
-  const members = candidate ? errors.filter((one) => areAlike(one, candidate)) : [];
-  if (members.length < MIN_OBJECTS || members.length <= total / 2) return undefined;
+  const candidate = areMost(errors.length, total) ? findMajority(errors) : undefined;
+  const members = candidate ? errors.filter((one) => failAlike(one.failed, candidate.failed)) : [];
+  if (!areMost(members.length, total)) return undefined;
   return { members: members.sort((a, b) => (a.sinceMs ?? 0) - (b.sinceMs ?? 0)), total };
 }
 
@@ -57,14 +61,7 @@ function findMajority(failures: readonly TrackedFailure[]): TrackedFailure | und
   let lead = 0;
   for (const failure of failures) {
     if (lead === 0) candidate = failure;
-    lead += candidate && areAlike(failure, candidate) ? 1 : -1;
+    lead += candidate && failAlike(failure.failed, candidate.failed) ? 1 : -1;
   }
   return candidate;
-}
-
-function areAlike({ failed: a }: TrackedFailure, { failed: b }: TrackedFailure): boolean {
-  return failAlike(
-    { object: a, text: a.failure ?? "", hashes: a.failureHashes },
-    { object: b, text: b.failure ?? "", hashes: b.failureHashes },
-  );
 }

@@ -1,53 +1,91 @@
-// Rates each failing object for the table of problems: which thresholds apply, is it excused or silenced, and is it its
-// team's problem or the operator's?
-import { omitUndefined } from "../../library/base/index.ts";
+// Tells the table of problems which objects haven't succeeded, and since when. An object may report a failure, be overdue
+// (overdue.ts), or be a schedule whose runs fail (judge-schedules.ts). Whatever the sign, it has one problem.
 import type { DeepReadonly, Event } from "../../library/kube/index.ts";
 import { objectFailing } from "../../checks/index.ts";
-import { exportedLabelName, infoAfter, ownerLabelValue } from "../../cluster/findings/index.ts";
+import { infoAfter } from "../../cluster/findings/index.ts";
 import type { Digest } from "../../cluster/profiles/index.ts";
-import { pluralOf } from "../../cluster/sources/index.ts";
-import type { Problems } from "../../problems/index.ts";
+import { atOnce } from "../../problems/index.ts";
 import { thresholdsOf } from "../followed/assess.ts";
-import { silencedUntil } from "../diagnoses/problem.ts";
 import { type ControllerView, hasProblem } from "../report.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
 import { findCommonFailure } from "./common-failure.ts";
+import { describeObject, type JudgeContext } from "./describe.ts";
 import { startInEvents } from "./event-start.ts";
 import type { FailingObject } from "./failing-object.ts";
-import { finishedTestOf } from "./finished.ts";
-import { isSuperseded, showsFailure, type TrackedFailure } from "./object-failures.ts";
+import { judgeSchedules, type LastSuccess } from "./judge-schedules.ts";
+import { hasEnded, isSuperseded, showsFailure, type TrackedFailure } from "./object-failures.ts";
+import type { OverdueObject } from "./overdue.ts";
+import { ownedErrorFinder } from "./owned.ts";
 
-export interface JudgeContext extends Pick<QueryContext, "now" | "thresholds" | "details"> {
-  readonly problems: Problems<FailingObject>;
-  /** The keys of `--owner-labels`. */
-  readonly ownerLabels: readonly string[];
-  /** The labels of the namespaces that were read, by name. */
-  readonly namespaceLabels: ReadonlyMap<string, Readonly<Record<string, string>>>;
-  /** Returns whether the operator's finding alerts for the object with this UID. */
-  readonly isOperatorProblem: (uid: string) => boolean;
+interface Judge extends JudgeContext {
+  /** Adds the error of something that the object owns. */
+  readonly withOwned: (detail: FailingObject, object: Digest) => FailingObject;
 }
 
 const NEVER = infoAfter(Number.POSITIVE_INFINITY);
 
-/** Tells the table how all objects are doing. Returns those that it can't take, because nothing shows since when they've failed. */
-export function judgeObjects(all: readonly ControllerObjects[], context: JudgeContext): readonly FailingObject[] {
+/** `undated` are the objects that the table can't take, because nothing shows since when they've failed. */
+export function judgeObjects(
+  all: readonly ControllerObjects[],
+  overdue: readonly OverdueObject[],
+  context: JudgeContext & Pick<QueryContext, "isSelected">,
+): { readonly undated: readonly FailingObject[]; readonly successes: readonly LastSuccess[] } {
+  const { problems, now } = context;
+  const findOwned = ownedErrorFinder(all);
+  const withOwned: Judge["withOwned"] = (detail, object) => {
+    const owned = findOwned(object);
+    return owned
+      ? { ...detail, message: [detail.message.replace(/\.$/, ""), owned].filter(Boolean).join(". ") }
+      : detail;
+  };
+  const judge = { ...context, withOwned };
+  const { failing, successes } = judgeSchedules(all, context);
+  const waiting = new Set(overdue.filter((one) => isOverdue(one, context)).map(({ wait }) => wait.object.metadata.uid));
   const tracked = new Set(all.flatMap(({ failures }) => failures.all().map(({ object }) => object.metadata.uid)));
-  for (const problem of context.problems.all()) {
-    if (tracked.has(problem.id) || problem.state === "recovering" || !context.problems.canSee(problem)) continue;
+  for (const problem of problems.all()) {
+    const { id, state, detail } = problem;
+    if (tracked.has(id) || waiting.has(id) || failing.has(id) || state === "recovering" || !problems.canSee(problem))
+      continue;
     // The saved state may arrive after the objects.
-    const owner = all.find(({ waits }) => waits.get(problem.id));
-    const object = owner?.waits.get(problem.id);
-    if (owner && object) owner.failures.set(object, { at: context.now, isLive: false });
-    else context.problems.gone(problem.id);
+    const owner = all.find(({ waits }) => waits.get(id));
+    const object = owner?.waits.get(id);
+    if (!owner || !object) problems.gone(id);
+    else if (!detail?.isOverdue) owner.failures.set(object, { at: now, isLive: false });
+    else if (context.isSelected(object)) problems.fine(id, now);
   }
-  return all.flatMap((objects) => (objects.failures.isEmpty ? [] : judgeType(objects, context)));
+  const undated = all.flatMap((objects) => (objects.failures.isEmpty ? [] : judgeType(objects, judge)));
+  for (const one of overdue) if (waiting.has(one.wait.object.metadata.uid)) judgeOverdue(one, judge);
+  return { undated: undated.filter(({ metadata }) => !waiting.has(metadata.uid ?? "")), successes };
+}
+
+/**
+ * Objects that a stopped operator ignores are only listed in its row. A problem that is open lasts while the object waits for the same
+ * thing, because after a restart, the wait may look younger than it is.
+ */
+function isOverdue(
+  { wait, severity, isOperatorProblem, isAnswered }: OverdueObject,
+  { problems }: JudgeContext,
+): boolean {
+  const known = problems.get(wait.object.metadata.uid);
+  const continues = known?.state === "open" && known.detail?.isOverdue === true && known.detail.reason === wait.reason;
+  return continues || (severity !== undefined && (isAnswered || !isOperatorProblem));
+}
+
+function judgeOverdue({ objects, wait, severity, isOperatorProblem, describe }: OverdueObject, judge: Judge): void {
+  const { object, sinceMs } = wait;
+  const known = judge.problems.get(object.metadata.uid);
+  // The object's own reason says more than the wait.
+  if (known?.state === "open" && !known.detail?.isOverdue) return;
+  const own = { ...describeObject(objects, object, object, judge), ...describe(), isOperatorProblem, isOverdue: true };
+  const rating = { thresholds: atOnce(severity ?? "warning"), detail: judge.withOwned(own, object) };
+  judge.problems.failing(objects.failures.subjectOf(object), sinceMs, judge.now, rating);
 }
 
 /** Returns the UIDs of the objects that fail like most of their operator's, if a person has been told about that operator. */
 export function operatorProblems(
   all: readonly ControllerObjects[],
   views: readonly ControllerView[],
-  context: Pick<QueryContext, "isSelected" | "recentFrom">,
+  context: Pick<QueryContext, "isSelected" | "recentFrom" | "now">,
 ): ReadonlySet<string> {
   const reported = views.filter((view) => hasProblem(view) && isAlertedFinding(view));
   const members = reported.flatMap(({ name }) => {
@@ -61,18 +99,18 @@ function isAlertedFinding({ finding }: ControllerView): boolean {
   return finding?.check === "no-answer" && finding.causedBy === undefined;
 }
 
-function judgeType(objects: ControllerObjects, context: JudgeContext): readonly FailingObject[] {
+function judgeType(objects: ControllerObjects, context: Judge): readonly FailingObject[] {
   const { waits, failures } = objects;
   const { problems, now } = context;
-  const isFinished = finishedTestOf(objects);
   const earlierStartOf = eventReader(objects, context);
   return failures.all().flatMap((failure) => {
     const { object, failed } = failure;
     const subject = failures.subjectOf(object);
     const known = problems.get(subject.id);
     const isWaived = isSuperseded(failure) || waits.isPaused(object);
-    const excuse = isWaived ? "waived" : isFinished(failed) && !failed.isStatusUnreadable ? "finished" : undefined;
-    const detail: FailingObject = { ...describe(objects, failure, context), ...(excuse && { excuse }) };
+    const excuse = isWaived ? "waived" : hasEnded(failed, waits) && !failed.isStatusUnreadable ? "finished" : undefined;
+    const own = describeObject(objects, object, failed, context);
+    const detail: FailingObject = excuse ? { ...own, excuse } : context.withOwned(own, object);
     if (!known || known.state === "recovering") return isWaived ? [] : detail;
     // Only an earlier process has seen the failure that this retry follows.
     const keepsRating = !showsFailure(failed) && !excuse;
@@ -96,38 +134,4 @@ function eventReader(
     byUid ??= Map.groupBy(details.events(type).items, ({ involvedObject }) => involvedObject?.uid);
     return startInEvents(failed, byUid.get(object.metadata.uid) ?? []);
   };
-}
-
-function describe(
-  { waits: { type }, row }: ControllerObjects,
-  { object, failed }: TrackedFailure,
-  context: JudgeContext,
-): FailingObject {
-  const isUnreadable = failed.isStatusUnreadable === true;
-  return {
-    kind: type.kind,
-    resource: pluralOf(type),
-    metadata: object.metadata,
-    controller: row,
-    reason: isUnreadable ? "UnreadableStatus" : (failed.fault?.reason ?? "Failing"),
-    message: isUnreadable ? "status.conditions is not a list of conditions" : (failed.failure ?? ""),
-    teams: teamsOf(object, context),
-    ...omitUndefined({ silencedUntil: silencedUntil([object], objectFailing.id, context.now) }),
-    ...(context.isOperatorProblem(object.metadata.uid) && { isOperatorProblem: true }),
-  };
-}
-
-/** A team's label comes from the object, or else its namespace. Until that's been read, the problem keeps the one it had. */
-function teamsOf(
-  { metadata: { uid, namespace = "", labels } }: Digest,
-  { ownerLabels, namespaceLabels, problems }: JudgeContext,
-): FailingObject["teams"] {
-  const ofNamespace = namespaceLabels.get(namespace);
-  const earlier = ofNamespace ? undefined : problems.get(uid)?.detail?.teams;
-  const teams = ownerLabels.map((key) => {
-    const name = exportedLabelName(key);
-    const value = [labels, ofNamespace].map((own) => own && Object.hasOwn(own, key) && own[key]).find(Boolean);
-    return [name, value ? ownerLabelValue(value) : (earlier?.[name] ?? "")] as const;
-  });
-  return Object.fromEntries(teams);
 }

@@ -6,7 +6,7 @@ const scope = { resource: "open", object_kind: "open", namespace: "open" } as co
 export const failingSince: MetricDefinition = {
   name: "stalewatch_object_failing_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which a custom object began to fail, according to its status. state is its severity, pending if it's below the threshold, or finished for a run that won't recover. Absent while the object is silenced. Also has the labels listed in --owner-labels.",
+  help: "Unix time since which an object or a schedule hasn't succeeded. state is its severity, pending if it's below the threshold, or finished for a run that won't recover. Absent while the object is silenced. Also has the labels listed in --owner-labels.",
   labels: {
     ...scope,
     name: "open",
@@ -29,7 +29,7 @@ export const omittedFailingObjects: MetricDefinition<never> = {
 export const failingAlertSince: MetricDefinition = {
   name: "stalewatch_object_alert_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the newest of the failing objects that raise an alert began to fail, for each type, namespace and team. Also has the labels listed in --owner-labels, and owners joins their values.",
+  help: "Unix time at which the newest of the failing objects that raise an alert began to fail, or a schedule's last run failed, for each type, namespace and team. Also has the labels listed in --owner-labels, and owners joins their values.",
   labels: { ...scope, owners: "open", severity: ["warning", "critical"], sidecar: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -44,9 +44,23 @@ export const failingAlertInfo: MetricDefinition = {
   perObject: true,
 };
 
+export const lastSuccess: MetricDefinition = {
+  name: "stalewatch_schedule_last_success_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which the last successful run of a schedule ended, for custom runs such as Backups. resource and object_kind are those of the runs. Absent if no success is known.",
+  labels: { ...scope, name: "open" },
+  stability: "ALPHA",
+  perObject: true,
+};
+
 const ROUTED: readonly MetricDefinition[] = [failingSince, failingAlertSince];
 
-export const failingMetrics: readonly MetricDefinition[] = [...ROUTED, failingAlertInfo, omittedFailingObjects];
+export const failingMetrics: readonly MetricDefinition[] = [
+  ...ROUTED,
+  failingAlertInfo,
+  omittedFailingObjects,
+  lastSuccess,
+];
 
 export function withOwnerLabels(metric: MetricDefinition, keys: readonly string[]): MetricDefinition {
   const teams = keys.map((key) => [exportedLabelName(key), "open"] as const);

@@ -4,6 +4,7 @@
 // a new failure, so the failure lasts through it, for as long as one may take.
 import type { Digest, ObjectArrival } from "../../cluster/profiles/index.ts";
 import type { Problems, ProblemSubject } from "../../problems/index.ts";
+import type { Waits } from "../followed/waits.ts";
 import type { FailingObject } from "./failing-object.ts";
 
 /** How long a retry may take if the object has no timeout, and the slack beyond a timeout. */
@@ -45,7 +46,9 @@ export class ObjectFailures {
     if (isLive) this.#endRetry(this.#failures.get(uid), at);
     const known = this.#failures.get(uid);
     const problem = this.#problems.get(uid);
-    const isTroubled = known !== undefined || (problem !== undefined && problem.state !== "recovering");
+    // Only the judge can tell whether an object is still overdue.
+    const isTroubled =
+      known !== undefined || (problem !== undefined && problem.state !== "recovering" && !problem.detail?.isOverdue);
     const earlier = known ?? { failed: object, mayBeOlder: !isLive && !problem };
     if (showsFailure(object)) {
       this.#reportFailure(object, at);
@@ -112,4 +115,16 @@ export function isSuperseded({ object, failed }: TrackedFailure): boolean {
 /** Recordings of 0.9.0 have a message, but no `fault`. */
 export function showsFailure({ fault, failure }: Digest): boolean {
   return fault !== undefined || failure !== undefined;
+}
+
+/**
+ * Whether a failed object will never recover, such as a Backup. The phase `Failed` alone doesn't show that, because a
+ * database may have it while its operator keeps trying. It does if others of the type have ended.
+ */
+export function hasEnded({ isFinished, mayHaveEnded, fault }: Digest, { runsOnce }: Waits): boolean {
+  return (
+    isFinished === true ||
+    fault?.end === "certain" ||
+    (runsOnce && (mayHaveEnded === true || fault?.end === "possible"))
+  );
 }

@@ -4,11 +4,14 @@
 // type, namespace and team has its own series, and the rule only selects it and waits.
 import type { LabelValues, SetGauge } from "../../library/base/index.ts";
 import { causeLabel, messageLabel } from "../../cluster/findings/index.ts";
+import { pluralOf } from "../../cluster/sources/index.ts";
 import { needsRepair } from "../report.ts";
+import type { LastSuccess } from "./judge-schedules.ts";
 import {
   failingAlertInfo,
   failingAlertSince,
   failingSince,
+  lastSuccess,
   omittedFailingObjects,
   withOwnerLabels,
 } from "./metrics.ts";
@@ -43,10 +46,28 @@ export function publishFailing(set: SetGauge, objects: readonly ListedFailure[],
     const first = group[0] as ListedFailure;
     // The alert's text is looked up by labels whose names don't depend on the user's settings.
     const identity = { ...scopeOf(first), owners: Object.values(first.teams).filter(Boolean).join(",") };
-    const newest = group.toSorted((a, b) => (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
-    set(alertSince, { ...identity, ...first.teams, severity: first.state, sidecar }, (newest[0]?.sinceMs ?? 0) / 1_000);
+    const newest = group.toSorted((a, b) => newsMsOf(b) - newsMsOf(a));
+    set(
+      alertSince,
+      { ...identity, ...first.teams, severity: first.state, sidecar },
+      newsMsOf(newest[0] ?? first) / 1_000,
+    );
     set(failingAlertInfo, { ...identity, objects: describe(newest) }, 1);
   }
+}
+
+export function publishSuccesses(set: SetGauge, successes: readonly LastSuccess[]): void {
+  for (const { type, namespace, name, atMs } of successes)
+    set(
+      lastSuccess,
+      { resource: pluralOf(type), object_kind: type.kind, namespace, name: causeLabel(name) },
+      atMs / 1_000,
+    );
+}
+
+/** A schedule counts from its last failed run. That's news even if the first one failed before Stalewatch was installed. */
+function newsMsOf({ schedule, sinceMs = 0 }: ListedFailure): number {
+  return schedule?.endMs ?? sinceMs;
 }
 
 function scopeOf({ resource, kind, metadata }: ListedFailure): LabelValues<string> {

@@ -1,6 +1,6 @@
 // Lists the failing objects in the table of problems, for reports and metrics.
 import { compareText, omitUndefined } from "../../library/base/index.ts";
-import { ageSeconds, rfc3339 } from "../../cluster/findings/index.ts";
+import { ageSeconds, type NextStep, rfc3339 } from "../../cluster/findings/index.ts";
 import type { Problems } from "../../problems/index.ts";
 import { stepForResource } from "../followed/object-text.ts";
 import { type ControllersReport, type FailingObjectView, groupKeyOf } from "../report.ts";
@@ -76,6 +76,12 @@ function objectView(one: ListedFailure, now: number): FailingObjectView {
     since: sinceMs === undefined ? null : rfc3339(sinceMs),
     ageSeconds: sinceMs === undefined ? null : ageSeconds(sinceMs, now),
     ...(lastSeenMs !== undefined && { lastSeenAt: rfc3339(lastSeenMs) }),
-    next: [stepForResource(resource, metadata, "Read its conditions and Events.", "describe")],
+    ...(one.schedule && { lastRun: one.schedule.run }),
+    next: [readStep(one), ...(one.remedy ?? [])],
   };
+}
+
+function readStep({ resource, metadata, schedule }: ListedFailure): NextStep {
+  const text = schedule ? "Read the last failed run." : "Read its conditions and Events.";
+  return stepForResource(resource, { ...metadata, name: schedule?.run ?? metadata.name }, text, "describe");
 }

@@ -14,7 +14,7 @@ import type { WriteLoop } from "./write-loops.ts";
 
 // Rates the objects of one type that are waiting for their controller. One overdue object may simply be invalid, so
 // it's at most a warning. But if two objects have waited, and the controller has reconciled nothing in that time, it
-// has probably stopped, which can be critical. problems/severity.ts then weighs this against what's known about its
+// has probably stopped, which can be critical. diagnoses/severity.ts then weighs this against what's known about its
 // process.
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
@@ -42,10 +42,12 @@ export interface OverdueWaits {
   readonly assessment: WaitAssessment;
   /** Whether these objects may be at fault, and not the controller. */
   readonly isAboutObjects: boolean;
+  /** Nothing counts against the controller, so its finding is only a remark unless a cause turns up. */
+  readonly isUnproven: boolean;
 }
 
-/** A second object counts towards a critical finding after this share of the threshold. */
-const SECOND_OBJECT = 0.25;
+/** A second object counts against the controller after this share of the threshold. */
+export const SECOND_OBJECT = 0.25;
 
 /**
  * Rates the waits of one type by their age at `now`, the time up to which we've seen all reconciles. Silenced objects
@@ -76,13 +78,9 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
     const thresholds = thresholdsOf(wait.object, noAnswer, rules);
     const silentMs =
       wait.isOvertaken || wait.isHeld ? Number.NEGATIVE_INFINITY : now - wait.silentSinceMs - wait.graceMs;
-    const severity = atMost(
-      wait.isRemark ? "info" : "warning",
-      severityAt(now - wait.sinceMs - wait.graceMs, thresholds),
-    );
     return {
       wait,
-      severity,
+      severity: rateWait(wait, rules, now),
       silence: severityAt(silentMs, thresholds),
       isSilent: silentMs >= SECOND_OBJECT * thresholds.criticalMs,
     };
@@ -96,6 +94,12 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
   const due = rated.filter((one) => severity !== undefined && one.severity === severity);
   if (due.some(({ silence }) => silence !== undefined)) return { severity, pattern: "silent", due: oldestFirst(due) };
   return { severity, pattern: classifyPattern(due.map(({ wait }) => wait)), due: oldestFirst(due) };
+}
+
+/** Rates one wait by its age, against this share of its thresholds. */
+export function rateWait(wait: Wait, rules: ThresholdRules, now: number, share: number = 1): Severity | undefined {
+  const ageMs = (now - wait.sinceMs - wait.graceMs) / share;
+  return atMost(wait.isRemark ? "info" : "warning", severityAt(ageMs, thresholdsOf(wait.object, noAnswer, rules)));
 }
 
 function classifyPattern(due: readonly Wait[]): WaitAssessment["pattern"] {

@@ -11,6 +11,7 @@ import { type DigestObserver, pluralOf, type ObjectToConfirm } from "../../clust
 import type { Problems } from "../../problems/index.ts";
 import type { FailingObject } from "../failing/failing-object.ts";
 import { ObjectFailures } from "../failing/object-failures.ts";
+import { Schedules } from "../failing/schedules.ts";
 import { assess, rateLoop } from "./assess.ts";
 import { ReadyTimes } from "../delays/ready-times.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
@@ -74,7 +75,7 @@ export class FollowedObjects implements DigestObserver {
 
   set(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
-    const { waits, loops, failures } = this.#objectsOf(type, object.controller ?? type.controller);
+    const { waits, loops, failures, schedules } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
     // An object can change its controller, such as to the garbage collector and back.
     for (const other of (old ? undefined : this.#byType.get(type)?.values()) ?? []) {
@@ -84,6 +85,7 @@ export class FollowedObjects implements DigestObserver {
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
     failures.set(object, observation);
+    schedules.set(object, old);
     this.readyTimes.set(type, object, old, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
@@ -195,6 +197,7 @@ export class FollowedObjects implements DigestObserver {
         row: controller,
         waits,
         loops: new WriteLoops(),
+        schedules: new Schedules(waits),
         failures: new ObjectFailures(this.#options.problems, pluralOf(type), this.#options.isOnce ?? false),
       };
       return objects;

@@ -78,6 +78,8 @@ export class Waits {
   lastListedWriteAt: number = NEVER;
   /** Some object has been reconciled. */
   hasReconciled = false;
+  /** Some object shows that the type runs once, like a Job. */
+  runsOnce = false;
   /** The latest write of any status. */
   lastStatusAt: number = NEVER;
   /** Whether nothing is left that could run the controller. Set each time that its row is built. */
@@ -132,8 +134,7 @@ export class Waits {
     const old = known?.object;
     entry.object = object;
     this.#entries.set(uid, entry);
-    this.#noteRefusal(object);
-    this.#usesFinalizer ||= object.hasFinalizer;
+    this.#noteFacts(object);
     const need = this.isPaused(object) ? undefined : awaitedReconcile(object);
     if (old) this.#compare(entry, old, need, observation);
     if (!observation.isLive) this.#inferPastReconciles(object, need);
@@ -182,8 +183,10 @@ export class Waits {
     return waitsAmong([...entries], this.size, { ...controller, ...others }, now);
   }
 
-  #noteRefusal(object: Digest): void {
+  #noteFacts(object: Digest): void {
     const { uid } = object.metadata;
+    this.#usesFinalizer ||= object.hasFinalizer;
+    this.runsOnce ||= object.showsRun === true;
     if (object.refusal) this.refused.set(uid, object);
     else this.refused.delete(uid);
   }

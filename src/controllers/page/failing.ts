@@ -96,7 +96,7 @@ function renderFailing(page: FailingObjectsPage): Content {
   });
   return section(
     page,
-    { id: ID, title: "Failing objects", note: "Custom objects whose status reports a failure", empty: "None." },
+    { id: ID, title: "Failing objects", note: "Objects and schedules that aren't succeeding", empty: "None." },
     rows.length > 0 &&
       html`<table class="table"><thead><tr><th scope="col">Type</th><th scope="col">Reason</th><th scope="col" class="num">Objects</th></tr></thead><tbody>${rows}</tbody></table>`,
   );

@@ -90,7 +90,7 @@ export const controllerFindingCases: readonly RuleCase[] = [
     minutes: [7, 20, 26],
     labels: { ...WARNING, ...WIDGETS },
     summary: "Widget objects are failing in shop: a (NotFound), b (Denied)",
-    description: "The newest of them began to fail 2m 0s ago. Next: stalewatch controllers widgets.example.com -n shop",
+    description: "The newest failure began 2m 0s ago. Next: stalewatch controllers widgets.example.com -n shop",
     silent: { "they recover within two minutes": { since: { until: 6 } } },
     others: { "they were failing before the installation": [{ since: { value: -3_600 } }, "StalewatchOldFindings"] },
   },

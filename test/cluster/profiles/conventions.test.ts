@@ -116,11 +116,11 @@ describe("a deletion", () => {
     [["foregroundDeletion"], "garbage-collector"],
     [["orphan"], "garbage-collector"],
     [["foregroundDeletion", "example.com/cleanup"], "widget-operator"],
-  ])("that waits for %j is blamed on %s", async (finalizers, name) => {
+  ])("that waits for %j is in the row of %s", async (finalizers, name) => {
     const manager = lease("kube-system/kube-controller-manager", "node_1", "2s");
     const { controllers } = await reportOf(among(widget("a", deleted("2h", ...finalizers)), manager));
     expect(controllers.filter(({ finding }) => finding)).toMatchObject([
-      { name, status: "warning", finding: { reason: "DeletionWaiting" } },
+      { name, status: "info", finding: { reason: "DeletionWaiting" } },
     ]);
   });
 

@@ -269,8 +269,8 @@ describe("the cause of a wait", () => {
     ["Warning", "shop", "info"],
     ["Normal", "shop", "warning"],
     ["Warning", "web", "warning"],
-  ])("of one object, with a %s Event in the namespace %s, gives the status %s", async (type, namespace, status) => {
-    const invalid = widget("a", { created: "20m", status: undefined });
+  ])("of one edit, with a %s Event in the namespace %s, gives the status %s", async (type, namespace, status) => {
+    const invalid = widget("a", changed("20m"));
     const source = { component: "widget-controller" };
     const reaction = event({ type, source, message: "replicas must be 1", lastTimestamp: ago("20m") }, namespace);
     expect((await inspected([invalid, widget("c"), ...operator(), pod(), reaction])).status).toBe(status);

@@ -104,8 +104,8 @@ describe("new objects that all fail", () => {
 
   it.each([
     ["a refusal for each", forbidden("create"), "72h", "forbidden"],
-    ["a failing webhook for each", 'failed calling webhook "check.example.com": EOF', "72h", null],
-    ["another error for each", "no such size", "72h", null],
+    ["a failing webhook for each", 'failed calling webhook "check.example.com": EOF', "72h", undefined],
+    ["another error for each", "no such size", "72h", undefined],
     ["a refusal for each, but a later success", forbidden("create"), "5m", undefined],
   ])("with %s", async (_, error, created, cause) => {
     const lines = AGES.map((age) => [age, failure(`new-${age}`, error)] as const);

@@ -3,7 +3,19 @@ import { describe, expect, it } from "vitest";
 import { annotationNames } from "../../../src/cluster/objects/index.ts";
 import { forbidden } from "./facts.ts";
 import { commandsOf, inspected, operator, pod } from "../inspected.ts";
-import { ago, ahead, condition, type Shape, widget } from "../small-dumps.ts";
+import {
+  ago,
+  ahead,
+  condition,
+  flux,
+  kustomization,
+  QUIET,
+  reportOf,
+  type Shape,
+  verdictOf,
+  widget,
+  widgetRow,
+} from "../small-dumps.ts";
 
 const NAMES = ["a", "second", "the-third-one"];
 const rowOf = (...items: readonly object[]) => inspected([widget("old"), ...items, ...operator(), pod()]);
@@ -47,7 +59,7 @@ describe("objects that fail alike", () => {
   it("are a warning that quotes them outside its message", async () => {
     const { finding, why, observations } = await rowOf(...others, failing("third", "10m"));
     const quote =
-      'The 3 newest Widget objects fail the same way. Widget shop/third says: pods "third-0" is forbidden: exceeded quota: cpu';
+      '3 of its 4 objects fail the same way. Widget shop/third says: pods "third-0" is forbidden: exceeded quota: cpu';
     expect(finding).toMatchObject({ severity: "warning", reason: "ObjectsFail", cause: null, since: ago("10m") });
     expect([why, observations]).toEqual([`${finding?.message}. ${quote}`, [quote]]);
   });
@@ -68,13 +80,13 @@ describe("objects that fail alike", () => {
     ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
     ["a newer one is ready, but most fail", [...others, failing("third", "10m"), widget("fourth", { created: "5m" })]],
     ["a part fails after the provisioning", three({ phase: "Provisioned", conditions: [failedProbe] })],
+    ["they report no error, but for 15 minutes", NAMES.map((name) => failing(name, "15m", "cannot get a volume"))],
     ["a phase shows it", three({ phase: "Failed", message: "no license" })],
   ])("are a warning if %s", async (_, items) => {
     expect((await rowOf(...items)).finding?.reason).toBe("ObjectsFail");
   });
 
   it.each([
-    ["the third has only just failed", [...others, failing("third", "1m")]],
     ["they report no error", NAMES.map((name) => failing(name, "10m", "waiting for the volume"))],
     ["only a name has a word for an error", NAMES.map((name) => failing(name, "10m", "waiting for shop/error-pages"))],
     ["they count no failure", NAMES.map((name) => failing(name, "10m", "2 running, 0 failed"))],
@@ -83,8 +95,25 @@ describe("objects that fail alike", () => {
     ["they have a terminalState", three({ phase: "Failed", terminalState: "Failed" })],
     ["a part fails during the provisioning", three({ phase: "Provisioning", conditions: [failedProbe] })],
     ["they have ended", three({ phase: "Failed", message: "no license", finishedAt: ago("10m") })],
-  ])("are only quoted if %s", async (_, items) => {
-    expect(await rowOf(...items)).toMatchObject({ finding: null, why: expect.stringMatching(/^The 3 newest/) });
+  ])("are no finding if %s", async (_, items) => {
+    expect((await rowOf(...items)).finding).toBeNull();
+  });
+
+  it.each([
+    ["True", QUIET],
+    ["False", "warning ObjectsFail"],
+  ])("without an error, and with Reconciling=%s, are %s", async (status, verdict) => {
+    const unready = { ...condition("Ready", "False", "20m", "Waiting"), message: "no source yet" };
+    const conditions = [unready, condition("Reconciling", status, "20m", "Progressing")];
+    const objects = NAMES.map((name) =>
+      kustomization(name, { written: "20m", status: { observedGeneration: 1, conditions } }),
+    );
+    expect(await verdictOf([...objects, ...flux("kustomize-controller")])).toBe(verdict);
+  });
+
+  it("are only quoted if the third has only just failed", async () => {
+    const row = await rowOf(...others, failing("third", "1m"));
+    expect(row).toMatchObject({ finding: null, why: expect.stringMatching(/^3 of its 4 objects/) });
   });
 
   it.each([
@@ -109,7 +138,7 @@ describe("objects that fail alike", () => {
   it("are quoted without a credential, and choose no grant", async () => {
     const row = await rowOf(...three({ status: `ERROR, ${forbidden()} password=secret` }));
     expect(row.why).toMatch(/cannot create .* password=\*\*\*$/);
-    expect(commandsOf(row)).toEqual(["kubectl -n shop describe widgets.example.com a"]);
+    expect(commandsOf(row)).toEqual(["kubectl -n shop describe widgets.example.com the-third-one"]);
   });
 
   it("can be silenced", async () => {
@@ -120,7 +149,7 @@ describe("objects that fail alike", () => {
   it.each([
     [3, "warning"],
     [2, "info"],
-  ])("in %i Warning Events are quoted as %s", async (count, severity) => {
+  ])("in %i Warning Events give the operator %s, and are quoted", async (count, severity) => {
     const items = NAMES.slice(0, count).flatMap((name) => [
       widget(name, { created: "20m", status: undefined }),
       {
@@ -134,9 +163,10 @@ describe("objects that fail alike", () => {
         lastTimestamp: ago("1m"),
       },
     ]);
-    const { status, why, finding } = await rowOf(...items);
-    expect(status).toBe(severity);
-    expect(why).toMatch(/An Event of Widget shop\/a says: login: password=\*\*\*$/);
-    expect(finding?.message).not.toContain("login");
+    const report = await reportOf([widget("old"), ...items, ...operator(), pod()]);
+    expect(widgetRow(report)?.status).toBe(severity);
+    expect(widgetRow(report)?.why).not.toContain("login");
+    const quoted = { message: expect.stringMatching(/: login: password=\*\*\*$/), state: "warning" };
+    expect(report.failingObjects).toMatchObject(NAMES.slice(0, count).map(() => quoted));
   });
 });

@@ -1,6 +1,7 @@
 // Why a controller that runs leaves objects waiting: its namespaces, the objects, a reconcile, or a watch that has stopped.
 import { describe, expect, it } from "vitest";
 import type { CauseEvidence } from "../../../src/controllers/causes/evidence.ts";
+import { failuresInEvents } from "../../../src/controllers/causes/object-failures.ts";
 import { otherNamespace } from "../../../src/controllers/causes/other-namespace.ts";
 import { explainNoAnswer } from "../../../src/controllers/causes/unreconciled.ts";
 import { whyLogIsUnread } from "../../../src/controllers/causes/ruled-out.ts";
@@ -95,11 +96,9 @@ describe("a Warning Event", () => {
 
   it.each<[string, boolean, Scene]>([
     ["for each of four objects", true, each(4)],
-    ["for each of five objects", false, each(5)],
     ["for one of two objects", false, { due: [a(), b()], events: [{}] }],
     ["for a new object", true, { due: [a({ reason: "NeverReconciled" })], events: [{}] }],
     ["for a deletion", false, { due: [a({ reason: "DeletionWaiting" })], events: [{}] }],
-    ["for a type with a profile", false, { type: { policy: { hasProfile: true } }, events: [{}] }],
     ["that is Normal instead", false, { events: [{ type: "Normal" }] }],
     ["from 2s before the change, after an older one", true, { events: [{ last: "1h" }, { last: "10m2s" }] }],
     ["from 3s before the change", false, { events: [{ last: "10m3s" }] }],
@@ -113,9 +112,9 @@ describe("a Warning Event", () => {
     ],
     ["from another source", false, { events: from("kyverno") }],
     ["from another reporting component", false, { events: [{ reportingComponent: "kyverno" }] }],
-  ])("%s blames the objects: %s", (_, expected, scene) => {
-    const found = evidenceOf(scene).filter(({ kind }) => kind === "reported-error");
-    expect(found.map(({ explanation }) => explanation?.isRemark)).toEqual(expected ? [true] : []);
+  ])("%s answers every wait: %s", (_, expected, { due = [a()], events = [] }) => {
+    const context = contextOf({ details: detailsOf({ events: events.map(warning) }) });
+    expect(failuresInEvents(due, WIDGETS, workload(), context).size === due.length).toBe(expected);
   });
 });
 

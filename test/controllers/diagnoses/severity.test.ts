@@ -28,9 +28,9 @@ describe("a type that is known only from conventions", () => {
     ["new objects", { created: "20m", status: undefined }],
     ["deletions", deleted("40m", "example.com/cleanup")],
     ["overdue runs", { status: { ...READY, nextScheduleTime: ago("20m") } }],
-  ])("with three %s", (_, shape) => {
+  ])("with three %s", (what, shape) => {
     it.each([
-      ["2s", "warning"],
+      ["2s", what === "new objects" ? "info" : "warning"],
       ["1h", "critical"],
     ])("and a Lease that was renewed %s ago is %s", async (renewed, status) => {
       const objects = NAMES.map((name) => widget(name, shape));

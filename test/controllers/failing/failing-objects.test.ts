@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { renderFailingObjects } from "../../../src/cli/tables/failing-objects.ts";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
 import type { ControllersReport } from "../../../src/controllers/index.ts";
-import { defineResource, resources } from "../../../src/library/kube/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { folderOf } from "../../cluster/sources/files.ts";
 import { type Rig, startSidecar } from "../../sidecar/rig.ts";
@@ -247,11 +247,11 @@ describe("a failing object", () => {
   const unready = { conditions: [{ type: "Ready", status: "False" }] };
 
   it.each([
-    ["finished", { ...unready, failureTime: at }, {}],
-    ["warning", { ...unready, lastFailureTime: at }, {}],
-    ["finished", { applicationState: { state: "FAILED" }, terminationTime: at }, {}],
-    ["finished", { phase: "Failed", migrationState: { endTimestamp: at } }, {}],
-    ["warning", { ...unready, phase: "Failed", migrationState: { endTimestamp: at } }, {}],
+    ["finished", { ...unready, failureTime: at }, { phase: "Ready" }],
+    ["warning", { ...unready, lastFailureTime: at }, { phase: "Ready" }],
+    ["finished", { applicationState: { state: "FAILED" }, terminationTime: at }, { phase: "Ready" }],
+    ["finished", { phase: "Failed", migrationState: { endTimestamp: at } }, { phase: "Ready" }],
+    ["warning", { ...unready, phase: "Failed", migrationState: { endTimestamp: at } }, { phase: "Ready" }],
     ["finished", { state: "Error" }, { state: "Completed" }],
     ["warning", { state: "Error" }, { state: "Ready" }],
     ["finished", { state: { phase: "Failed" } }, { state: { phase: "Completed" } }],
@@ -313,4 +313,40 @@ it.each([
   await start({ stateDir, namespaces: [name] });
   await wait(1);
   expect((await sidecar.json("/api/v1/controllers")).failingObjects).toHaveLength(count);
+});
+
+describe("an overdue object", () => {
+  it("raises its team's alert, keeps it through a restart, and ends it when it's picked up", async () => {
+    const options = { stateDir: folderOf({}), ownerLabels: ["team"] };
+    await start(options);
+    addHealthy(1);
+    await wait(2);
+    cluster.objects.create(widgets, {
+      metadata: { namespace: "shop", name: "api", labels: { team: "web" } },
+      spec: {},
+    });
+    await wait(4);
+    expect(await states()).toEqual([]);
+    await wait(2);
+    expect(await series("object_alert_")).toEqual([
+      expect.stringMatching(/since.*namespace="shop".*label_team="web"/),
+      expect.stringMatching(/info.*objects="api \(NeverReconciled\)"/),
+    ]);
+    expect((await series("controller_finding_since")).join()).not.toMatch(/warning|critical/);
+    await sidecar.stop();
+    await start(options);
+    await wait(1);
+    expect(await states()).toEqual(["api warning"]);
+    // Once the operator ignores an edit too, its alert takes over, but nothing has ended the object's problem.
+    const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+    const edit = { type: "merge", body: { spec: { size: 2 } } } as const;
+    await client.patch(widgets, { namespace: "other", name: "fine-0" }, edit, { fieldManager: "kubectl" });
+    await wait(12);
+    expect(await series("object_alert_")).toEqual([]);
+    await sidecar.json("/api/v1/controllers?namespace=other");
+    expect(await states()).toEqual(["api warning"]);
+    set("shop/api", "Unknown/Progressing");
+    await wait(1);
+    expect(await states()).toEqual([]);
+  });
 });

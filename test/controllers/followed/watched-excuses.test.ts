@@ -1,5 +1,6 @@
-// When a sidecar with the default thresholds reports an operator without a profile.
+// When a sidecar with the default thresholds reports the objects of an operator without a profile.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { defineResource, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../../sidecar/rig.ts";
@@ -34,6 +35,10 @@ async function reconcile(name: string): Promise<void> {
   await client.patch(widgets, { namespace: "shop", name }, patch, { subresource: "status", fieldManager: "sprocketd" });
 }
 
+async function severityOf(sidecar: Rig): Promise<string | undefined> {
+  return (await sidecar.json<ControllersReport>("/api/v1/controllers")).failingObjects[0]?.state;
+}
+
 const rowOf = async (sidecar: Rig) => widgetRow(await sidecar.json("/api/v1/controllers"));
 
 describe("new objects of one time, of which one is reconciled every two minutes,", () => {
@@ -52,7 +57,7 @@ describe("new objects of one time, of which one is reconciled every two minutes,
       await reconcile(`new-${index}`);
     }
     await advance(1.5 * MINUTE);
-    expect((await rowOf(sidecar))?.finding?.severity).toBe(severity);
+    expect(await severityOf(sidecar)).toBe(severity);
   });
 });
 
@@ -68,11 +73,11 @@ describe("a deletion without a reconcile", () => {
     await advance(MINUTE);
     cluster.objects.delete(widgets, "shop/b");
     await advance(9.5 * MINUTE);
-    expect((await rowOf(sidecar))?.finding?.severity).toBe(severity);
+    expect(await severityOf(sidecar)).toBe(severity);
   });
 
   it.each([
-    [true, { severity: "warning", reason: "DeletionWaiting", cause: "not-installed" }],
+    [true, { severity: "info", reason: "DeletionWaiting", cause: "not-installed" }],
     [false, null],
   ])("after 3m, if it is %s that the operator was uninstalled", async (isUninstalled, finding) => {
     const labels = { app: "sprocketd" };
@@ -88,5 +93,6 @@ describe("a deletion without a reconcile", () => {
     expect((await rowOf(sidecar))?.finding).toBeNull();
     await advance(2 * MINUTE);
     expect(await rowOf(sidecar)).toMatchObject({ finding });
+    expect(await severityOf(sidecar)).toBe(isUninstalled ? "warning" : undefined);
   });
 });

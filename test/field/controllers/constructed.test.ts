@@ -17,6 +17,7 @@ import {
   IN_PROGRESS,
   INFO,
   named,
+  OF_OBJECTS,
   PAGE,
   PROCESS,
   REQUEST,
@@ -65,7 +66,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "cnpg-scheduled-backup": {
     controller: /cnpg|scheduledbackup/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: RUN,
     waiting: named("ScheduledBackup", "orders"),
   },
@@ -84,7 +85,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "crossplane-managed-backlog": {
     controller: /provider|bucket|s3/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: CREATION,
     waiting: named("Bucket", "exports", "reports", "uploads"),
   },
@@ -115,7 +116,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "garbage-collector-stopped": {
     controller: /garbage/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: DELETION,
     waiting: named("Deployment", "mon-a", "mon-b"),
   },
@@ -128,7 +129,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "karpenter-deletion": {
     controller: /karpenter/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: DELETION,
     waiting: named("NodeClaim", "general-d3e4f", "general-g5h6j"),
   },
@@ -141,7 +142,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "kustomization-no-history": {
     controller: /^kustomize-controller$/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: RUN,
     waiting: named("Kustomization", "apps"),
   },
@@ -153,7 +154,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "namespace-terminating": {
     controller: /namespace/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: DELETION,
     waiting: named("Namespace", "preview-17", "preview-18"),
   },
@@ -183,7 +184,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "velero-restore-new": {
     controller: /velero|restore/,
-    status: WARNING,
+    status: OF_OBJECTS,
     reason: CREATION,
     waiting: named("Restore", "drill-2", "drill-3"),
   },
@@ -191,11 +192,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 
 /** What is reported with the `profiles.yaml` of the folder. */
 const WITH_PROFILE: Readonly<Record<string, Fault | undefined>> = {
-  "crossplane-managed-backlog": FAULTS["crossplane-managed-backlog"],
+  "crossplane-managed-backlog": { ...(FAULTS["crossplane-managed-backlog"] as Fault), status: WARNING },
   "own-operator-after-failover": FAULTS["own-operator-after-failover"],
-  "own-timestamp-wedged": { controller: /cache/, status: WARNING, reason: RUN, waiting: named("CacheNode", "eu-1") },
+  "own-timestamp-wedged": { controller: /cache/, status: OF_OBJECTS, reason: RUN, waiting: named("CacheNode", "eu-1") },
   "rollouts-stalled": FAULTS["rollouts-stalled"],
-  "velero-restore-new": FAULTS["velero-restore-new"],
+  "velero-restore-new": { ...(FAULTS["velero-restore-new"] as Fault), status: WARNING },
 };
 
 /** The controller works, although its objects look neglected. */

@@ -1,12 +1,15 @@
 import { expect } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
+import { type ControllersReport, type ControllerView, needsRepair } from "../../../src/controllers/index.ts";
 
+type Report = Pick<ControllersReport, "controllers"> & Partial<Pick<ControllersReport, "failingObjects">>;
 type Status = ControllerView["status"];
 type Finding = NonNullable<ControllerView["finding"]>;
 
 export const PAGE: Status = "critical";
 export const WARNING: Status = "warning";
 export const INFO: Status = "info";
+/** The controller only has a remark, and each waiting object is a warning. */
+export const OF_OBJECTS = "objects";
 
 /** Reasons that are right. */
 export const CHANGE: readonly string[] = ["ChangeNotAcknowledged"];
@@ -15,13 +18,14 @@ export const DELETION: readonly string[] = ["DeletionWaiting"];
 export const RUN: readonly string[] = ["RunOverdue"];
 export const REQUEST: readonly string[] = ["RequestNotHandled"];
 export const IN_PROGRESS: readonly string[] = ["WorkOverdue"];
+const WAITS = new Set([...CHANGE, ...CREATION, ...DELETION, ...RUN, ...REQUEST, ...IN_PROGRESS]);
 export const PROCESS: readonly string[] = ["NoLeader", "NotRunning"];
 
 /** The right result about a controller that has a fault. */
 export interface Fault {
   /** Matches its name. A controller without a profile has no fixed one. */
   readonly controller: RegExp;
-  readonly status: Status;
+  readonly status: Status | typeof OF_OBJECTS;
   readonly reason: readonly string[];
   /** Without it, the finding must name no cause. */
   readonly cause?: readonly Finding["cause"][];
@@ -44,18 +48,22 @@ export function describeView({ name, status, why }: ControllerView): string {
 }
 
 /** Each fault is found, and no other program has an alarm. */
-export function expectFaults(report: Pick<ControllersReport, "controllers">, faults: readonly Fault[]): void {
+export function expectFaults(report: Report, faults: readonly Fault[]): void {
   const programs = new Set(faults.map((fault) => expectFault(report, fault)));
   const others = alarmsIn(report).filter(({ program }) => !programs.has(program));
   expect(others.map(describeView)).toEqual([]);
+  if (faults.length === 0)
+    expect(report.failingObjects?.filter(({ reason }) => WAITS.has(reason)).filter(needsRepair) ?? []).toEqual([]);
 }
 
 /** Returns the program of the controller. */
-function expectFault({ controllers }: Pick<ControllersReport, "controllers">, fault: Fault): string | undefined {
+function expectFault({ controllers, failingObjects = [] }: Report, fault: Fault): string | undefined {
   const { controller, status, reason, cause = [null], waiting, amongWaiting = [] } = fault;
   const view = controllers.find(({ name }) => controller.test(name));
+  const isWarning = (waiter: { name: string }): boolean =>
+    failingObjects.some(({ name, state }) => name === waiter.name && state === WARNING);
   const found = view && {
-    status: view.status,
+    status: view.status === INFO && view.waitingObjects.every(isWarning) ? OF_OBJECTS : view.status,
     reason: view.finding?.reason,
     cause: view.finding?.cause,
     waiting: view.waitingObjects.map(({ kind, name }) => `${kind}/${name}`).toSorted(),

@@ -1,6 +1,7 @@
 // Two sidecars see the same faults, one with the built-in profiles and one without. Both must notify.
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { describeReal, eventually, pause } from "../../real/harness/index.ts";
+import { timeRepository } from "./flux-kueue/flux.ts";
 import { Observer } from "./flux-kueue/observer.ts";
 import { type Operator, WAIT } from "./flux-kueue/operator.ts";
 import { Stage, stageTools } from "./flux-kueue/stage.ts";
@@ -107,6 +108,16 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
     expect.soft(profiled.alerts()).toEqual([]);
     // General rules must be quiet for a healthy program that they do not know.
     expect.soft(general.alerts()).toEqual([]);
+  });
+
+  test("the time until Ready agrees with the test's own clock", async () => {
+    const [secondsBefore, countBefore] = await profiled.timeUntilReady("GitRepository");
+    const own = await timeRepository(stage.cluster, stage.gitUrl);
+    await pause(2_000);
+    const [seconds, count] = await profiled.timeUntilReady("GitRepository");
+    console.log(`until Ready: ${own.join(" s and ")} s by the test, ${seconds - secondsBefore} s in the histogram`);
+    expect(count - countBefore).toBe(own.length);
+    expect(Math.abs(seconds - secondsBefore - own.reduce((a, b) => a + b))).toBeLessThan(2);
   });
 
   test.for(Object.entries(FAULTS))(

@@ -132,6 +132,15 @@ const scenarios: Record<string, Scenario> = {
     await run(changes.removeFinalizers, pod);
     await eventually("no pod is left", async () => (await namespace.pods()).length === 0, PATIENCE);
   },
+  async removeFinalizer({ core }) {
+    const finalizers = ["example.com/other", "example.com/gone"];
+    const object = await node().raw.post(`${core}/configmaps`, { metadata: { name: "left", finalizers } });
+    await node().raw.delete(`${core}/configmaps/left`);
+    const { command = "" } = changes.removeFinalizer(object, "configmaps", "example.com/gone", 0);
+    expect(await runAsPrinted(node(), command)).toMatchObject({ code: 1 });
+    await run(changes.removeFinalizer, object, "configmaps", "example.com/gone", 1);
+    expect((await node().raw.get(`${core}/configmaps/left`)).metadata).toMatchObject({ finalizers: [finalizers[0]] });
+  },
   async deleteLeader(namespace) {
     const { pod } = await running(namespace);
     await run(changes.deleteLeader, pod, pod.metadata.name);

@@ -2347,7 +2347,7 @@ generated: {
               },
             ],
             "title": "Failing objects",
-            "description": "Needs the sidecar. Custom objects whose status reports a failure, newest first, up to 200. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers",
+            "description": "Needs the sidecar. Objects and schedules that are failing or overdue, newest first, up to 200. Pending means that it's below the threshold. Runs that have ended aren't listed. For the messages, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {

@@ -51,14 +51,19 @@ export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
  * Returns how long a failure counts if no schedule promises another run: a day, or until the next run of regular work is
  * well overdue. A generated name that comes up again by chance doesn't do so at equal intervals.
  */
-export function expectedWithinMs(job: DeepReadonly<Job>, { recent }: RecordOfRuns): number {
+export function expectedWithinMs(job: DeepReadonly<Job> | undefined, { recent }: RecordOfRuns): number {
   const [first = Number.NaN, second = Number.NaN, third = Number.NaN] = recent.slice(-3).map((run) => run.createdMs);
   const intervalMs = third - second;
   const isRegular = Math.abs(second - first - intervalMs) <= 0.02 * intervalMs;
-  return isRegular && !isRunOfCronJob(job) ? Math.max(INFO_AFTER_MS, 1.5 * intervalMs) : INFO_AFTER_MS;
+  return isRegular && !(job && isRunOfCronJob(job)) ? Math.max(INFO_AFTER_MS, 1.5 * intervalMs) : INFO_AFTER_MS;
 }
 
 /** Whether the runs in a record are frequent enough that a single failure may raise no alert. */
 export function isFrequent(record: RecordOfRuns): boolean {
   return chooseGrace(record.usualIntervalMs()) !== undefined;
+}
+
+/** Returns the grace of runs that aren't Jobs, such as Backups. */
+export function graceOfRuns(record: RecordOfRuns): number | undefined {
+  return record.lastSuccess && chooseGrace(record.usualIntervalMs());
 }

@@ -133,6 +133,11 @@ export class RecordOfRuns implements SavedRuns {
     this.#addRun(toReplacedRun(job, now), false);
   }
 
+  /** Adds a run that isn't a Job, such as a Backup. */
+  addCustom(run: FinishedRun): void {
+    if (!this.#has(run)) this.#addRun(run, false);
+  }
+
   #has(run: FinishedRun): boolean {
     return this.recent.some((other) => isSameRun(other, run));
   }

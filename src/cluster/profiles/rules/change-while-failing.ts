@@ -2,8 +2,7 @@
 //
 // Suppose that someone corrects a URL in a failing object, and its status doesn't change. The controller may have
 // missed the edit, or may have hit the same error again and had nothing new to write. We can't tell which, so we wait
-// an hour, never count this as evidence of a stopped controller, and reduce it to a remark if the controller has
-// handled anything newer.
+// an hour, and never count this as evidence of a stopped controller.
 import { isAcknowledged } from "../starts.ts";
 import { EXCUSE_MS, timerWait, type WaitRule, startAt } from "./rule.ts";
 
@@ -12,9 +11,7 @@ export const changeWhileFailing: WaitRule = {
   evidence:
     "Its status shows a failure, its spec has changed since then, and the controller has not acknowledged the " +
     "change",
-  healthyCase:
-    "The controller has handled newer changes or started later runs. In that case it probably failed on this object " +
-    "with the same error again, and had nothing new to write",
+  healthyCase: "The controller has written the status since the change",
   deadline: "after 1 hour",
   mayApply: ({ object }) => object.state === "failing" && object.deletedAt === undefined,
   waitOf({ object }, context) {
@@ -23,8 +20,7 @@ export const changeWhileFailing: WaitRule = {
     if (specWrite?.at === undefined || specWrite.at <= (statusWrite?.at ?? Number.POSITIVE_INFINITY)) return undefined;
     const start = startAt(specWrite.at, 0, "metadata.managedFields");
     const wait = timerWait(object, "ChangeNotAcknowledged", start, EXCUSE_MS, context);
-    const isAlive = context.reconciledUpTo > start.sinceMs || context.ranUpTo > start.sinceMs;
-    return wait && { ...wait, detail: "failing", isHeld: true, isRemark: isAlive };
+    return wait && { ...wait, detail: "failing", isHeld: true };
   },
-  describe: (_, objects, since) => `No response to a change to the failing ${objects} since ${since}`,
+  describe: (_, objects, since) => `No response to a change to ${objects}, which was failing, since ${since}`,
 };

@@ -29,7 +29,9 @@ export const unreconciledChange: WaitRule = {
     const hasReacted = isWrittenAfter(change, history, context) || hasChangedWorkload(change, history, context);
     const bound = hasReacted ? undefined : backdateRepeatedChanges(change, history, context);
     const deadline = Math.max((bound?.earliestMs ?? change.sinceMs) + wait.graceMs, busyUntil);
-    return { ...wait, ...bound, graceMs: deadline - change.sinceMs, isHeld: wait.isHeld || hasReacted };
+    // A reaction to a newer change of another object, even with a failure, doesn't excuse ignoring this one.
+    const isOvertaken = wait.isOvertaken || wait.isHeld;
+    return { ...wait, ...bound, graceMs: deadline - change.sinceMs, isHeld: hasReacted, isOvertaken };
   },
   describe: ({ missedChanges }, objects, since) =>
     missedChanges === undefined

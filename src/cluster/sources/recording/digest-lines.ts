@@ -218,7 +218,12 @@ function digestIn(json: unknown): Digest {
     obstacle: "string?",
     refersTo: "string?",
     downSince: "time?",
+    finalizerIndex: "number?",
+    succeededAt: "time?",
+    message: "string?",
   });
+  if (json["parent"] !== undefined)
+    check(json["parent"], "a parent", { name: "string", kind: "string", domain: "string", uid: "string?" });
   const { metadata, run, work, request, specWrite, otherWrite, statusWrite } = json;
   check(metadata, "the metadata", { name: "string", uid: "string", namespace: "string?" });
   if (run !== undefined) check(run, "a run", { name: "string", dueAt: "time", lastAt: "time?", field: "string?" });

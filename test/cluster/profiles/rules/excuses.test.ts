@@ -84,7 +84,7 @@ it.each([
     workloadOf(name, { changed: at, written: at }),
   ]);
   const row = await rowOf(...pairs, widget("c"));
-  expect([row?.status, row?.why.includes("watch")]).toEqual(["warning", is]);
+  expect([row?.status, row?.why.includes("watch")]).toEqual([is ? "warning" : "info", is]);
 });
 
 describe("the grace period from a list", () => {
@@ -247,8 +247,8 @@ describe.each([1, 2])("a deletion of 5m, with generation %i of 2 acknowledged,",
     ["10m", "warning"],
   ])("whose controller has only a Lease from %s ago: %s", async (renewed, severity) => {
     const object = widget("a", { ...deleted("5m", "example.com/cleanup"), status: { ...READY, observedGeneration } });
-    const row = widgetRow(await reportOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]));
-    expect([row?.finding?.severity, row?.finding?.reason]).toEqual([severity, severity && "DeletionWaiting"]);
+    const { failingObjects } = await reportOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]);
+    expect(failingObjects).toMatchObject(severity ? [{ state: severity, reason: "DeletionWaiting" }] : []);
   });
 });
 

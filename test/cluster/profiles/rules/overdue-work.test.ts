@@ -131,11 +131,8 @@ describe("an overdue run", () => {
     ["changed just now", changed("5s")],
   ])("keeps its age if the object was %s", async (_, shape) => {
     const status = { ...READY, nextScheduleTime: ago("20m") };
-    const { controllers } = await reportOf([widget("a", { ...shape, status }), ...widgetOperator()]);
-    expect(controllers[0]).toMatchObject({
-      status: "warning",
-      finding: { reason: "RunOverdue", since: ago("19m59s") },
-    });
+    const { failingObjects } = await reportOf([widget("a", { ...shape, status }), ...widgetOperator()]);
+    expect(failingObjects).toMatchObject([{ state: "warning", reason: "RunOverdue", since: ago("19m59s") }]);
   });
 });
 

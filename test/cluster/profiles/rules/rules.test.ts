@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { rules } from "../../../../src/cluster/profiles/index.ts";
 import {
+  severityIn,
   ago,
   ahead,
   reportOf,
@@ -90,7 +91,7 @@ const CASES: Readonly<Record<string, Case>> = {
   "change-while-failing": {
     waits: { ...changed("2h"), status: failing },
     healthy: { ...changed("2h"), written: "2h", status: failing },
-    message: /^No response to a change to the failing Widget shop\/a/,
+    message: /^No response to a change to Widget shop\/a, which was failing/,
   },
   "unfinished-reconcile": {
     waits: unfinished("True"),
@@ -125,8 +126,9 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 async function warningAbout(shape: Shape, siblings: readonly object[] = others({})): Promise<string | undefined> {
-  const row = widgetRow(await reportOf([widget("a", shape), ...siblings, ...widgetOperator()]));
-  return row?.status === "warning" ? row.why : undefined;
+  const report = await reportOf([widget("a", shape), ...siblings, ...widgetOperator()]);
+  const row = widgetRow(report);
+  return severityIn(report, row) === "warning" ? row?.why : undefined;
 }
 
 describe.each(rules.map(({ name }) => name))("the rule %s", (name) => {

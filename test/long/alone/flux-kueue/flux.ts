@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { freePort, type RealCluster } from "../../../real/harness/index.ts";
+import { eventually, freePort, type RealCluster } from "../../../real/harness/index.ts";
 import { workload } from "../../faults/silent-controllers/programs.ts";
-import { ASKED, type Program, shows, THRESHOLD_SECONDS } from "./operator.ts";
+import { ASKED, type Program, shows, THRESHOLD_SECONDS, WAIT } from "./operator.ts";
 
 const SOURCE = "source.toolkit.fluxcd.io";
 const KUSTOMIZE = "kustomize.toolkit.fluxcd.io";
@@ -59,6 +59,26 @@ function kustomization(name: string, spec: object = {}): object {
     metadata: { name },
     spec: { ...times, ...usual, ...spec },
   };
+}
+
+/** Creates a repository, and then points it at the slow server. Returns how many seconds each took until it was ready. */
+export async function timeRepository({ raw }: RealCluster, gitUrl: string): Promise<readonly number[]> {
+  const path = `${REPOSITORIES}/timed`;
+  const time = async (change: Promise<unknown>): Promise<number> => {
+    await change;
+    const start = performance.now();
+    await eventually("the repository is ready", async () => shows(await raw.get(path), "Ready"), {
+      ...WAIT,
+      everyMs: 100,
+    });
+    return (performance.now() - start) / 1_000;
+  };
+  const created = await time(
+    raw.post(REPOSITORIES, repository("timed", `${gitUrl}/fast`, { timeout: "2m", interval: "1h" })),
+  );
+  const changed = await time(raw.patch(path, { spec: { url: `${gitUrl}/slow` } }));
+  await raw.delete(path);
+  return [created, changed];
 }
 
 /** Artifacts keep their URL after a restart. */

@@ -86,6 +86,16 @@ export class Observer implements AsyncDisposable {
     return controllers.filter(hasProblem).map(({ name, status, why }) => `${name} ${status}: ${why}`);
   }
 
+  /** Returns the sum and the count of the times until Ready. */
+  async timeUntilReady(kind: string): Promise<readonly [seconds: number, count: number]> {
+    const metrics = await this.#sidecar.metrics();
+    const valueOf = (suffix: string): number =>
+      Number(
+        new RegExp(`^stalewatch_object_time_to_ready_seconds_${suffix}{.*"${kind}"} (.+)`, "m").exec(metrics)?.[1] ?? 0,
+      );
+    return [valueOf("sum"), valueOf("count")];
+  }
+
   async isScraped(): Promise<boolean> {
     return (await this.#monitoring?.prometheus.query('up{job="stalewatch"} == 1'))?.length === 1;
   }

@@ -34,7 +34,7 @@ export class Stage implements AsyncDisposable {
   cluster!: RealCluster;
   readonly operators: Operator[] = [];
   readonly #stack = new AsyncDisposableStack();
-  #gitUrl = "";
+  gitUrl = "";
   #revision = -1;
 
   async start(): Promise<void> {
@@ -46,10 +46,10 @@ export class Stage implements AsyncDisposable {
       await cluster.raw.post("/api/v1/namespaces", { metadata: { name } });
     stack.use(new Kubelet(cluster, { namespace: "apps", plan: () => [{ waiting: "ContainerCreating" }] }));
     stack.use(new Kubelet(cluster, { namespace: "batch", plan: planOfJobs }));
-    this.#gitUrl = stack.use(await serveGit(join(cluster.directory, "git"), MANIFESTS, SLOW_FETCH_MS)).url;
+    this.gitUrl = stack.use(await serveGit(join(cluster.directory, "git"), MANIFESTS, SLOW_FETCH_MS)).url;
     for (const program of PROGRAMS) this.operators.push(stack.use(await Operator.install(cluster, program)));
     await this.recover();
-    for (const program of PROGRAMS) await program.populate(cluster, this.#gitUrl);
+    for (const program of PROGRAMS) await program.populate(cluster, this.gitUrl);
     await this.ask();
     await this.whenReconciled();
     for (const [path, reason] of PROGRAMS.flatMap(({ states }) => Object.entries(states)))
@@ -59,7 +59,7 @@ export class Stage implements AsyncDisposable {
   /** Gives each program several things to reconcile. */
   async ask(): Promise<void> {
     this.#revision += 1;
-    for (const program of PROGRAMS) await program.ask(this.cluster, this.#revision, this.#gitUrl);
+    for (const program of PROGRAMS) await program.ask(this.cluster, this.#revision, this.gitUrl);
   }
 
   allReconcile({ program }: Operator): Promise<boolean[]> {
