@@ -46,7 +46,7 @@ export function controllersListing(
   const controllers = isForScripts ? report.controllers : report.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const cellsOf = (controller: ControllerView): readonly string[] =>
-    rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
+    rowOf(controller, isForScripts).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
   const rows = controllers.map((one) => ({ key: one.name, name: one.name, cells: cellsOf(one) }));
   const paint = paintStatus(terminal);
   const summary = renderSummary(report, namespaces, isWide);
@@ -61,7 +61,7 @@ export function controllersListing(
     const isCalm = known.length > 0 && !controllers.some(hasProblem) && !summarizeFailing(report);
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
-      ...renderDetails(controllers),
+      ...renderDetails(controllers.filter((one) => !isAboutListedObjects(one, report))),
       ...renderFailingObjects(report, SHOWN),
       ...(isWide ? typeCoverage(report).lists.map(renderTypes) : []),
       isCalm ? UNLISTED + summary : summary,
@@ -94,8 +94,9 @@ function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerVi
   ];
 }
 
-function rowOf(controller: ControllerView): readonly string[] {
-  const { name, status, waiting, waitingObjects, response, why } = controller;
+function rowOf(controller: ControllerView, isForScripts: boolean = false): readonly string[] {
+  const { name, status, waiting, waitingObjects, response, readiness: [slowest] = [], why } = controller;
+  const ready = slowest && !isForScripts && `ready in ${duration(slowest.usuallySeconds)}`;
   const ages = waitingObjects.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   const oldest = ages.length > 0 ? duration(Math.max(...ages)) : "unknown";
   return [
@@ -103,13 +104,18 @@ function rowOf(controller: ControllerView): readonly string[] {
     statusOf(controller),
     status === "unknown" && waiting === 0 ? "" : String(waiting),
     waiting > 0 ? oldest : "",
-    response ? duration(response.usuallySeconds) : "",
+    [response && duration(response.usuallySeconds), ready].filter(Boolean).join(", "),
     why,
   ];
 }
 
 export function statusOf({ status, finding }: ControllerView): string {
   return finding?.silencedUntil === undefined ? status : "silenced";
+}
+
+/** Whether a row only has a remark about objects that have a paragraph of their own. */
+function isAboutListedObjects({ name, finding }: ControllerView, { failingObjects }: ControllersReport): boolean {
+  return finding?.severity === "info" && !finding.cause && failingObjects.some(({ controller }) => controller === name);
 }
 
 /** Controllers of one program share their details if these are the same, as when it has stopped. */

@@ -11,7 +11,9 @@ import { type DigestObserver, pluralOf, type ObjectToConfirm } from "../../clust
 import type { Problems } from "../../problems/index.ts";
 import type { FailingObject } from "../failing/failing-object.ts";
 import { ObjectFailures } from "../failing/object-failures.ts";
+import { Schedules } from "../failing/schedules.ts";
 import { assess, rateLoop } from "./assess.ts";
+import { ReadyTimes } from "../delays/ready-times.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { objectText } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
@@ -40,6 +42,7 @@ const OTHER_NAMES = "others";
  */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
+  readonly readyTimes: ReadyTimes;
   readonly workloads: Workloads = new Workloads();
   readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
@@ -51,6 +54,7 @@ export class FollowedObjects implements DigestObserver {
   constructor(options: FollowedOptions) {
     this.#options = options;
     this.times = new ResponseTimes(options);
+    this.readyTimes = new ReadyTimes(options.env.meter);
   }
 
   /** Starts to follow a type. Its controller is known from then on, even without objects. */
@@ -71,7 +75,7 @@ export class FollowedObjects implements DigestObserver {
 
   set(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
-    const { waits, loops, failures } = this.#objectsOf(type, object.controller ?? type.controller);
+    const { waits, loops, failures, schedules } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
     // An object can change its controller, such as to the garbage collector and back.
     for (const other of (old ? undefined : this.#byType.get(type)?.values()) ?? []) {
@@ -81,6 +85,8 @@ export class FollowedObjects implements DigestObserver {
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
     failures.set(object, observation);
+    schedules.set(object, old);
+    this.readyTimes.set(type, object, old, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     const writtenAt = observation.isLive ? observation.at : lastWriteOf(object);
@@ -191,6 +197,7 @@ export class FollowedObjects implements DigestObserver {
         row: controller,
         waits,
         loops: new WriteLoops(),
+        schedules: new Schedules(waits),
         failures: new ObjectFailures(this.#options.problems, pluralOf(type), this.#options.isOnce ?? false),
       };
       return objects;
