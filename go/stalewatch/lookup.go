@@ -244,10 +244,11 @@ func (i *informer) hasWhatWasListed(with *lookup, view cacheView) bool {
 	return with.lacking != nil
 }
 
-// isAsListed compares what a store has with the version that a list at head has, which is 0 for no object.
+// isAsListed compares what a store has with the version that a list at head has, which is 0 for no object. If a
+// Transform has removed the cached object's version, only its presence can be compared.
 func isAsListed(cached metav1.Object, listed, head uint64) bool {
 	if listed == 0 {
 		return cached == nil || versionOf(cached) > head
 	}
-	return cached != nil && versionOf(cached) >= listed
+	return entry{version: listed}.isReachedBy(cached)
 }

@@ -352,8 +352,9 @@ func TestAnUnknownOutcomeHasALimit(t *testing.T) {
 }
 
 // startStandby has a synced cache, but runs no controller until the test makes it the leader.
-func startStandby(t *testing.T, options controller.Options) (o *operator, lookups *lookupLog, lead func() <-chan string) {
-	o, lookups = startAsking(t, existing(configMap("old")))
+func startStandby(t *testing.T, with setup, options controller.Options) (o *operator, lookups *lookupLog, lead func() <-chan string) {
+	with.existing = []client.Object{configMap("old")}
+	o, lookups = startAsking(t, with)
 	// The operator's own controller must not take part.
 	o.expectSkip(false)
 	clusterOf(o.manager).election = &election{}
@@ -380,7 +381,7 @@ func TestANewLeaderWaitsForTheWritesOfThePreviousOne(t *testing.T) {
 		"new old": func(o *operator) error { return o.direct().Create(context.Background(), configMap("new")) },
 		"":        func(o *operator) error { return o.direct().Delete(context.Background(), configMap("old")) },
 	} {
-		o, _, lead := startStandby(t, controller.Options{})
+		o, _, lead := startStandby(t, setup{}, controller.Options{})
 		o.must(send(o))
 		lead()
 		o.expectHeld()
@@ -392,13 +393,28 @@ func TestANewLeaderWaitsForTheWritesOfThePreviousOne(t *testing.T) {
 }
 
 func TestANewLeaderWithACurrentCacheNeedsNoEvent(t *testing.T) {
-	o, _, lead := startStandby(t, controller.Options{})
+	o, _, lead := startStandby(t, setup{}, controller.Options{})
 	o.must(o.direct().Create(context.Background(), pod()))
 	receive(t, lead())
 }
 
+func TestANewLeaderWhoseCacheHasNoVersionsWaitsOnlyForMissingObjects(t *testing.T) {
+	unversioned := selecting(cache.Config{Transform: func(item any) (any, error) {
+		item.(client.Object).SetResourceVersion("")
+		return item, nil
+	}})
+	o, _, lead := startStandby(t, unversioned, controller.Options{})
+	o.must(o.direct().Create(context.Background(), pod()))
+	receive(t, lead())
+
+	o, _, lead = startStandby(t, unversioned, controller.Options{})
+	o.must(o.direct().Create(context.Background(), configMap("new")))
+	lead()
+	o.expectHeld()
+}
+
 func TestAControllerThatRunsOnStandbyWaitsForNoLeader(t *testing.T) {
-	o, lookups, lead := startStandby(t, controller.Options{NeedLeaderElection: new(bool)})
+	o, lookups, lead := startStandby(t, setup{}, controller.Options{NeedLeaderElection: new(bool)})
 	o.must(o.direct().Create(context.Background(), configMap("new")))
 	if names := receive(t, lead()); names != "old" || lookups.count.Load() > 0 {
 		t.Errorf("it sees %q after %d lists", names, lookups.count.Load())
