@@ -9,12 +9,9 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes/scheme"
 )
 
 // call is one list or watch of an informer. client-go may need several attempts for it.
@@ -57,15 +54,6 @@ func (c *call) attempt(request *http.Request, next http.RoundTripper) (*http.Res
 	return response, err
 }
 
-func errorOf(response *http.Response) error {
-	status := metav1.Status{Code: int32(response.StatusCode), Message: http.StatusText(response.StatusCode)}
-	if body, err := bufferBody(response); err == nil {
-		// The body from a gateway is no Status, and changes nothing.
-		_, _, _ = scheme.Codecs.UniversalDeserializer().Decode(body, nil, &status)
-	}
-	return &apierrors.StatusError{ErrStatus: status}
-}
-
 // retireConnection makes later requests use a new connection. After a request with Close, Go's HTTP client starts no
 // other on that connection, but lets those in flight finish. We don't need the response, so we cancel the request as
 // soon as it's sent.
@@ -77,4 +65,28 @@ func retireConnection(request *http.Request, next http.RoundTripper) {
 	if response, err := next.RoundTrip(last); err == nil {
 		_ = response.Body.Close()
 	}
+}
+
+// roundTrip learns from a list or a watch which objects the informer holds, and where they come from.
+func (c *call) roundTrip(request *http.Request, through *group, next http.RoundTripper) (*http.Response, error) {
+	sender := c.informer
+	// An informer that keeps no scope is not followed, which observeCall logs.
+	if scope, err := parseScope(request.URL, through.pathPrefix); err == nil && request.URL.Host == through.host {
+		if isFirst := sender.scope.Swap(scope) == nil; isFirst {
+			through.createCacheSeries(scope)
+			sender.onScope()
+		}
+	}
+	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
+		return jsonResponse(request, http.StatusOK), nil
+	}
+	if sender.scope.Load() != nil {
+		request = sender.firstList.prepare(sender, request)
+	}
+	apiPath := strings.TrimPrefix(request.URL.Path, through.pathPrefix)
+	response, err := c.attempt(request, next)
+	if err == nil {
+		sender.server.Store(serverOf(answeredURL(request, response), apiPath))
+	}
+	return response, err
 }

@@ -16,6 +16,8 @@ import (
 
 const (
 	defaultAuditEvery = 10 * time.Minute
+	// doubtHolds stands in for an audit where none can settle a doubt.
+	doubtHolds = defaultAuditEvery
 	// confirmedObjects is how many objects a second look reads. One confirmed difference is enough for a relist.
 	confirmedObjects = 5
 )
@@ -74,7 +76,7 @@ func (a *audit) every() time.Duration {
 	if a.informer.isExempt || a.informer.isUnwatchable.Load() {
 		return 0
 	}
-	return a.informer.cluster.auditEvery
+	return a.informer.group.auditEvery
 }
 
 // runIfDue is for each tick of a watch, which counts as quiet after that time.
@@ -159,7 +161,7 @@ func (a *audit) run(ctx context.Context, isQuiet bool) {
 		a.backoff = 0
 	case apierrors.IsTooManyRequests(err):
 		seconds, _ := apierrors.SuggestsClientDelay(err)
-		doubled := min(2*cmp.Or(a.backoff, a.informer.cluster.timing.secondLook), a.every())
+		doubled := min(2*cmp.Or(a.backoff, a.informer.group.timing.secondLook), a.every())
 		a.backoff = max(doubled, time.Duration(seconds)*time.Second)
 		a.advance(onThrottled)
 	default:
@@ -195,7 +197,7 @@ func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comp
 	}
 	watched := parseVersion(before.version)
 	if !stored.isUnordered && found.isLatest && found.listVersion < max(watched, stored.written) {
-		a.informer.overlay.dropUndone(found.listVersion, startedAt.Sub(processStart))
+		a.informer.overlay.dropUndone(found.listVersion, momentOf(startedAt))
 		progress.noteCheck(before, true, false, time.Now())
 		return nil
 	}
@@ -309,7 +311,7 @@ func (a *audit) settles(doubtedAt, now moment) bool {
 	if a.every() == 0 || a.isUnverified.Load() {
 		return now-doubtedAt >= doubtHolds
 	}
-	if verified := a.verifiedAt.Load(); verified != nil && verified.Sub(processStart) > doubtedAt {
+	if verified := a.verifiedAt.Load(); verified != nil && momentOf(*verified) > doubtedAt {
 		return true
 	}
 	a.isWanted.Store(true)
@@ -358,7 +360,7 @@ func (a *audit) wait(wait auditWait) {
 	switch now := time.Now(); wait {
 	case waitUnchanged:
 	case waitSecondLook:
-		a.dueAt = now.Add(a.informer.cluster.timing.secondLook)
+		a.dueAt = now.Add(a.informer.group.timing.secondLook)
 	case waitBackoff:
 		a.dueAt = now.Add(a.backoff + rand.N(a.backoff/2+1))
 	case waitHalfInterval:

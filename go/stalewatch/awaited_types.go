@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 )
 
 // retryGap allows for one lost attempt of a controller's source, which asks for its informer every 10 seconds.
@@ -28,7 +27,7 @@ type awaitedTypeSet struct {
 	attempts map[awaitedType]attempts
 }
 
-// awaitedType has the name of the cache instead of its cluster, which must not outlive its manager here.
+// awaitedType has the name of the cache instead of its group, which must not outlive its manager here.
 type awaitedType struct {
 	cache string
 	kind  schema.GroupVersionKind
@@ -50,7 +49,8 @@ func (a attempts) haveEnded(now time.Time) bool {
 	}
 }
 
-func (s *awaitedTypeSet) noteAttempt(ctx context.Context, of *cluster, kind schema.GroupVersionKind, err error) {
+// noteAttempt is not for one that has failed in a reconcile.
+func (s *awaitedTypeSet) noteAttempt(ctx context.Context, of *group, kind schema.GroupVersionKind, err error) {
 	key := awaitedType{of.name, kind}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +58,7 @@ func (s *awaitedTypeSet) noteAttempt(ctx context.Context, of *cluster, kind sche
 		delete(s.attempts, key)
 		return
 	}
-	if !meta.IsNoMatchError(err) || controller.ReconcileIDFromContext(ctx) != "" {
+	if !meta.IsNoMatchError(err) {
 		return
 	}
 	now := time.Now()

@@ -10,12 +10,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
 // cachedType identifies the informers that serve a read. A cache has separate ones for each form of a type.
@@ -26,9 +26,9 @@ type cachedType struct {
 }
 
 // typeOf takes an object or a list. The kind is empty if the scheme lacks it.
-func (c *cluster) typeOf(object runtime.Object) cachedType {
+func (k *tracker) typeOf(object runtime.Object) cachedType {
 	var found cachedType
-	found.GroupVersionKind, _ = apiutil.GVKForObject(object, c.scheme)
+	found.GroupVersionKind, _ = kindOf(object, k.scheme)
 	if _, isObject := object.(metav1.Object); !isObject && meta.IsListType(object) {
 		found.Kind = strings.TrimSuffix(found.Kind, "List")
 	}
@@ -44,19 +44,31 @@ func (c *cluster) typeOf(object runtime.Object) cachedType {
 // cachedRead says which objects a Get or a List asks for.
 type cachedRead struct {
 	// key has no name for a List.
-	key     client.ObjectKey
-	options *client.ListOptions
+	key types.NamespacedName
+	// options is nil for a Get.
+	options *listOptions
 }
 
+// listOptions narrow a List. The zero value selects everything.
+type listOptions struct {
+	namespace     string
+	labelSelector labels.Selector
+	fieldSelector fields.Selector
+	limit         int
+}
+
+// indexFunc returns the values of an indexed field.
+type indexFunc func(apiObject) []string
+
 // affectingWrites returns the missing writes that could change the result, and that the overlay lacks.
-func (r cachedRead) affectingWrites(from *informer) []*ownWrite {
+func (r cachedRead) affectingWrites(from *table) []*ownWrite {
 	// Selectors are evaluated without the mutex, because an index function is the program's own code.
 	return slices.DeleteFunc(r.awaited(from), func(missing *ownWrite) bool {
 		return r.options != nil && !r.mayChange(missing)
 	})
 }
 
-func (r cachedRead) awaited(from *informer) []*ownWrite {
+func (r cachedRead) awaited(from *table) []*ownWrite {
 	from.mu.Lock()
 	defer from.mu.Unlock()
 	var found []*ownWrite
@@ -88,10 +100,10 @@ func appendAwaited(to, writes []*ownWrite) []*ownWrite {
 // mayChange is true if the object matches before or after the write, since it may be entering or leaving.
 func (r cachedRead) mayChange(missing *ownWrite) bool {
 	switch {
-	case missing.previous != nil && r.selects(missing.informer, missing.previous) != noMatch:
+	case missing.previous != nil && r.selects(missing.table, missing.previous) != noMatch:
 		return true
 	case missing.result != nil:
-		return r.selects(missing.informer, missing.result) != noMatch
+		return r.selects(missing.table, missing.result) != noMatch
 	case missing.object != nil:
 		return r.selectsLabels(missing.object)
 	case missing.previous != nil:
@@ -103,20 +115,20 @@ func (r cachedRead) mayChange(missing *ownWrite) bool {
 }
 
 func (r cachedRead) selectsLabels(object metav1.Object) bool {
-	selector := r.options.LabelSelector
+	selector := r.options.labelSelector
 	return selector == nil || selector.Matches(labels.Set(object.GetLabels()))
 }
 
 // selects says whether a List returns the object.
-func (r cachedRead) selects(holder *informer, object *candidate) match {
+func (r cachedRead) selects(holder *table, object *candidate) match {
 	if (r.key.Namespace != "" && r.key.Namespace != object.GetNamespace()) || !r.selectsLabels(object) {
 		return noMatch
 	}
 	result := certainMatch
-	if r.options.FieldSelector == nil {
+	if r.options.fieldSelector == nil {
 		return result
 	}
-	for _, required := range r.options.FieldSelector.Requirements() {
+	for _, required := range r.options.fieldSelector.Requirements() {
 		values, isKnown := object.indexValues(holder, required.Field)
 		if !isKnown {
 			result = possibleMatch
@@ -136,24 +148,24 @@ type indexKey struct {
 // candidate is an object that isn't in a store's indexes. It remembers what the program's index functions return for
 // it, because each List of a busy controller asks again.
 type candidate struct {
-	client.Object
+	apiObject
 	mu     sync.Mutex
 	values map[string][]string
 }
 
-func (c *candidate) indexValues(holder *informer, field string) (values []string, isKnown bool) {
+func (c *candidate) indexValues(holder *table, field string) (values []string, isKnown bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if values, isKnown = c.values[field]; isKnown {
 		return values, true
 	}
-	extract, isIndexed := holder.cluster.indexes.Load(indexKey{holder.cachedType, field})
+	extract, isIndexed := holder.tracker.indexes.Load(indexKey{holder.cachedType, field})
 	if !isIndexed {
 		return nil, false
 	}
 	// The function may rely on the cache's Transform, which a write that reads wait for hasn't been through.
 	defer func() { _ = recover() }()
-	values = extract.(client.IndexerFunc)(c.Object)
+	values = extract.(indexFunc)(c.apiObject)
 	if c.values == nil {
 		c.values = map[string][]string{}
 	}

@@ -5,11 +5,9 @@ package stalewatch
 import (
 	"slices"
 	"sync"
-	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // cause is why a reconcile runs. Of several, the first in this order counts.
@@ -36,15 +34,6 @@ type trigger struct {
 	event blamedEvent
 }
 
-// moment is monotonic time since the start of the process. 0 means never.
-type moment = time.Duration
-
-var processStart = time.Now().Add(-time.Nanosecond)
-
-func currentMoment() moment {
-	return time.Since(processStart)
-}
-
 // adds is what a queue has received for one request since a worker last took it.
 type adds struct {
 	due [causeCount]moment
@@ -65,10 +54,13 @@ type causes[request comparable] struct {
 	hasPriorities bool
 	replays       *replays
 	firstList     *replay
-	cluster       *cluster
-	pending       pendingEvents
-	origins       origins
-	loops         writeLoops[request]
+	// events is nil unless the gate knows its cluster.
+	events *eventLog
+	// nameOf returns false for a request that names no object.
+	nameOf  func(request) (types.NamespacedName, bool)
+	pending pendingEvents
+	origins origins
+	loops   writeLoops[request]
 	// watched has the types that have enqueued a request, in the order of their bits in sources.
 	watched []schema.GroupResource
 	// Both maps are nil without the queue of Gate.Options.
@@ -77,51 +69,63 @@ type causes[request comparable] struct {
 }
 
 // start is for the creation of the queue. of may be nil.
-func (c *causes[request]) start(of *cluster, hasPriorities bool) {
+func (c *causes[request]) start(of *eventLog, hasPriorities bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hasPriorities = hasPriorities
 	c.replays = &replays{}
 	if of != nil {
 		c.replays = &of.replays
-		c.cluster = of
-		of.pendingEvents.Store(&c.pending, true)
+		c.events = of
+		of.pending.Store(&c.pending, true)
 	}
 	c.firstList = c.replays.startFirstList()
 	c.queued = map[request]adds{}
 	c.taken = map[request]adds{}
 }
 
+// init must be called before any other method.
+func (c *causes[request]) init(controller string, nameOf func(request) (types.NamespacedName, bool)) {
+	c.nameOf = nameOf
+	c.origins.controller = controller
+	c.loops.gauge = writeLoopObjects.WithLabelValues(controller)
+}
+
+// endFirstList is for the start of the workers.
+func (c *causes[request]) endFirstList() {
+	c.replays.endFirstList(c.firstList, currentMoment())
+}
+
 func (c *causes[request]) stop() {
-	if c.cluster != nil {
-		c.cluster.pendingEvents.Delete(&c.pending)
+	if c.events != nil {
+		c.events.pending.Delete(&c.pending)
 	}
 }
 
-// add notes an add without a delay.
-func (c *causes[request]) add(req request, priority int, now moment) {
+// add notes an add without a delay. isLow is for the priority that handlers give to an unchanged object.
+func (c *causes[request]) add(req request, isLow bool, now moment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	noted := c.settle(req, c.queued[req])
 	noted.last = now
-	noted.isLastLow = priority == handler.LowPriority
-	named, isNamed := any(req).(reconcile.Request)
-	if c.cluster != nil {
-		delivered, isFound, isCertain := c.cluster.root().deliveries.find(named.NamespacedName)
+	noted.isLastLow = isLow
+	named, isNamed := c.nameOf(req)
+	if c.events != nil {
+		delivered, isFound, isCertain := c.events.deliveries.find(named)
 		if isCertain && delivered.scope != nil && (delivered.isListed || !noted.isLastLow) {
 			noted.sources |= c.sourceOf(delivered.scope.GroupResource())
 		}
 		if isFound && !delivered.isListed && !noted.isLastLow {
-			noted.blamed = c.origins.blame(noted.blamed, delivered, named.NamespacedName)
+			noted.blamed = c.origins.blame(noted.blamed, delivered, named)
 			c.loops.enqueued(req, delivered.object)
 		}
 	}
-	if isNamed && c.cluster != nil && hasTracerProvider() {
+	if isNamed && c.events != nil && hasTracerProvider() {
 		if noted.events == nil {
 			noted.events = &confirmedEvents{}
 		}
 		if !noted.isLastLow {
-			c.pending.confirm(named.NamespacedName, now, noted.events)
+			c.pending.confirm(named, now, noted.events)
 		}
 	}
 	c.queued[req] = noted
@@ -164,7 +168,8 @@ func (c *causes[request]) take(req request) {
 		c.taken[req] = noted
 		delete(c.queued, req)
 		if noted.events != nil {
-			c.pending.dropAmbiguous(any(req).(reconcile.Request).NamespacedName)
+			named, _ := c.nameOf(req)
+			c.pending.dropAmbiguous(named)
 		}
 	}
 }
@@ -180,7 +185,7 @@ func (c *causes[request]) settle(req request, noted adds) adds {
 	if noted.last == 0 {
 		return noted
 	}
-	named, isNamed := any(req).(reconcile.Request)
+	named, isNamed := c.nameOf(req)
 	found := causeChange
 	switch {
 	case isNamed && c.replays.isListed(c.firstList, named.Name, noted.last):

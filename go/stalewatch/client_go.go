@@ -3,9 +3,7 @@
 package stalewatch
 
 import (
-	"context"
 	"errors"
-	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,14 +11,13 @@ import (
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 )
 
 // WrapConfig is for a program that uses client-go without a manager. It returns a copy of the configuration, and every
 // informer whose client is built from that copy heals its watch and exports the cache metrics to the registerer. That
 // includes the informers of any factory, whether it's typed, generated, dynamic or for metadata.
 //
-//	config = stalewatch.WrapConfig("orders", config, prometheus.DefaultRegisterer)
+//	config = clientgo.WrapConfig("orders", config, prometheus.DefaultRegisterer)
 //
 // The name is the label "name" of those metrics, and the first one also names the program in alerts and dashboards.
 // With a nil registerer, informers heal without exporting anything. The package logs through klog.
@@ -28,11 +25,28 @@ import (
 // Call it once the configuration has its host and credentials, because renewals and audits use those. If the arguments
 // are invalid, it logs an error and returns the configuration as it is.
 func WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
-	return Settings{}.WrapConfig(name, config, registerer)
+	return clientGoSettings{}.WrapConfig(name, config, registerer)
+}
+
+// clientGoSettings change how informers heal, and what a [GateQueue] waits for. The zero value is the recommended setup.
+type clientGoSettings struct {
+	// MaxWait is the longest time for which a missing write holds back its key. After that the key is handled, although
+	// the cache is stale. The default is 5 minutes.
+	MaxWait time.Duration
+	// Exempt has an empty object of each type whose writes are not followed, and whose cache is not audited. Use it for
+	// a type whose informer drops events for a reason that its requests do not show. A custom type must be in client-go's
+	// scheme, or be given as an unstructured object with its kind.
+	Exempt []runtime.Object
+	// AuditEvery is how often each cache is compared with the API server, to find events that its watch has lost. The
+	// default is 10 minutes, and a negative value turns audits off.
+	AuditEvery time.Duration
+	// DisableWatchRenewal leaves quiet watches alone. By default, the package replaces a watch that has been quiet for
+	// 70 to 90 seconds as soon as a new one works, without a list.
+	DisableWatchRenewal bool
 }
 
 // WrapConfig is [WrapConfig] with these settings.
-func (s Settings) WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
+func (s clientGoSettings) WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
 	logger := klog.Background()
 	wrapped, err := s.wrapConfig(name, config)
 	if err != nil {
@@ -46,57 +60,19 @@ func (s Settings) WrapConfig(name string, config *rest.Config, registerer promet
 	return wrapped
 }
 
-func (s Settings) wrapConfig(name string, config *rest.Config) (*rest.Config, error) {
-	if clusterBehind(config) != nil {
-		return config, nil
-	}
-	chosen, err := s.limits()
+func (s clientGoSettings) wrapConfig(name string, config *rest.Config) (*rest.Config, error) {
+	chosen, err := newLimits(s.MaxWait)
 	if err != nil {
 		return nil, err
 	}
-	with := s.policy(chosen, klog.Background())
-	// Listers read the store directly.
-	with.delaysReads = false
-	covered, config, err := cover(name, config, &cache.Options{}, with)
-	if err != nil {
-		return nil, err
-	}
-	if err := covered.noteExempt(s.Exempt); err != nil {
-		return nil, err
-	}
-	covered.lifetime = context.Background()
-	covered.relays = &relays{}
-	if covered.relays.client, err = rest.HTTPClientFor(config); err != nil {
-		return nil, err
-	}
-	wrap := config.WrapTransport
-	config.WrapTransport = func(next http.RoundTripper) http.RoundTripper {
-		if asking, isQuery := next.(*clusterQuery); isQuery {
-			asking.found = covered
-			return next
-		}
-		return wrap(next)
-	}
-	return config, covered.connect(config, covered.relays.client)
+	return coverConfig(name, config, policy{
+		healing: newHealingPolicy(s.AuditEvery, !s.DisableWatchRenewal, klog.Background()),
+		writes:  writePolicy{limits: chosen},
+		exempt:  s.Exempt,
+	})
 }
 
-// clusterQuery asks the WrapTransport of a rest.Config for its cluster. That field survives any copy of the
-// configuration, and wrappers that are added later call ours first.
-type clusterQuery struct {
-	http.RoundTripper
-	found *cluster
-}
-
-// clusterBehind returns nil unless the configuration comes from WrapConfig.
-func clusterBehind(config *rest.Config) *cluster {
-	asking := &clusterQuery{RoundTripper: http.DefaultTransport}
-	if config != nil && config.WrapTransport != nil {
-		config.WrapTransport(asking)
-	}
-	return asking.found
-}
-
-var errNotWrapped = errors.New("pass the rest.Config that stalewatch.WrapConfig has returned")
+var errNotWrapped = errors.New("pass the rest.Config that clientgo.WrapConfig has returned")
 
 // NewInformer is client-go's NewSharedIndexInformer for a type that a [GateQueue] must wait for. Other informers heal
 // too, but the package can't see when a write has reached their store.

@@ -5,16 +5,16 @@ package stalewatch
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// GateQueue puts a [Gate] around a client-go controller with its own work queue. Use the queue and the function that it
+// GateQueue puts the gate around a client-go controller with its own work queue. Use the queue and the function that it
 // returns in place of the originals:
 //
-//	c.queue, c.sync = stalewatch.GateQueue("foo", config, queue, c.syncHandler)
+//	c.queue, c.sync = clientgo.GateQueue("foo", config, queue, c.syncHandler)
 //
 // The queue holds a key back until the informers from [NewInformer] contain what the last call for that key has
 // written, and counts that as a skip. Each call of the function is a reconcile in metrics and traces. Pass its context
@@ -30,14 +30,18 @@ func GateQueue[key comparable](
 		klog.Background().Error(errNotWrapped, "Stalewatch cannot gate a queue", "controller", name)
 		return queue, handle
 	}
-	gate := newGate(name, reconcile.TypedFunc[key](func(ctx context.Context, item key) (reconcile.Result, error) {
-		return reconcile.Result{}, handle(ctx, item)
-	}))
-	gated := &ownQueue[key]{TypedRateLimitingInterface: gate.wrapQueue(covered, covered.logger, queue), gate: gate}
+	core := newGate(name, framework[key]{
+		// A key is only a name to the program, and its queue has no priorities.
+		nameOf:          func(key) (types.NamespacedName, bool) { return types.NamespacedName{}, false },
+		addWithPriority: func(to workqueue.TypedRateLimitingInterface[key], item key, _ int) { to.Add(item) },
+		isTerminal:      func(error) bool { return false },
+		isMeasureOnly:   func() bool { return false },
+	})
+	gated := &ownQueue[key]{TypedRateLimitingInterface: core.wrapQueue(covered, covered.logger, queue, false), gate: core}
 	return gated, func(ctx context.Context, item key) error {
-		// Without a logger in the context, the gate would use controller-runtime's, which such a program never sets.
-		ctx = klog.NewContext(ctx, klog.FromContext(ctx))
-		_, err := gate.Reconcile(context.WithValue(ctx, clusterKey{}, covered), item)
+		_, err := core.run(covered.intoContext(ctx), item, func(ctx context.Context) (gateResult, error) {
+			return gateResult{}, handle(ctx, item)
+		})
 		return err
 	}
 }
@@ -45,18 +49,13 @@ func GateQueue[key comparable](
 // ownQueue covers the calls that only a program's own worker loop makes.
 type ownQueue[key comparable] struct {
 	workqueue.TypedRateLimitingInterface[key]
-	gate *Gate[key]
+	gate *gate[key]
 }
 
 // Forget is also how a worker gives up on a failing key, and then no retry would clear its state.
 func (q *ownQueue[key]) Forget(item key) {
 	q.TypedRateLimitingInterface.Forget(item)
-	q.gate.mu.Lock()
-	defer q.gate.mu.Unlock()
-	if state := q.gate.objects[item]; state != nil && state.retries.failures > 0 {
-		state.retries, state.previous = backoff{}, nil
-		q.gate.prune(item, state)
-	}
+	q.gate.giveUp(item)
 }
 
 func (q *ownQueue[key]) ShutDownWithDrain() {

@@ -1,6 +1,7 @@
 package stalewatch
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -47,9 +48,9 @@ type program struct {
 	ignoresWatch atomic.Bool
 }
 
-func startProgram(t *testing.T, settings Settings) *program {
+func startProgram(t *testing.T, settings clientGoSettings) *program {
 	t.Parallel()
-	p := &program{operator: &operator{T: t, name: fmt.Sprintf("test-%d", operators.Add(1)), release: func() {}}}
+	p := &program{operator: &operator{tester: &tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), release: func() {}}}
 	p.must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.name}}))
 	config := rest.CopyConfig(serverConfig)
 	config.Dial = (&net.Dialer{}).DialContext
@@ -58,7 +59,8 @@ func startProgram(t *testing.T, settings Settings) *program {
 	config.Wrap(p.dropEvents)
 	p.config = settings.WrapConfig(p.name, config, metrics.Registry)
 	covered := clusterBehind(p.config)
-	covered.timing, covered.limits, covered.logger = hasty, polling, p.logger()
+	covered.timing, covered.logger = hasty, p.logger()
+	polling.apply(&covered.healingPolicy, &covered.writes.writePolicy)
 	p.clientset = kubernetes.NewForConfigOrDie(p.config)
 	ctx, cancel := context.WithCancel(context.Background())
 	p.done, p.stop = ctx.Done(), cancel
@@ -87,17 +89,17 @@ func (p *program) dropEvents(next http.RoundTripper) http.RoundTripper {
 		if err != nil || !request.URL.Query().Has("watch") || response.StatusCode != http.StatusOK {
 			return response, err
 		}
-		events := newFrameDecoder(response.Body, isProtobuf(response))
+		events := *pointerAt[*bufio.Scanner](newFrameDecoder(response.Body, strings.Contains(response.Header.Get("Content-Type"), "protobuf")), "scanner")
 		var unread []byte
 		response.Body = struct {
 			io.Reader
 			io.Closer
 		}{readerFunc(func(buffer []byte) (int, error) {
 			for len(unread) == 0 {
-				if !events.scanner.Scan() {
+				if !events.Scan() {
 					return 0, io.EOF
 				}
-				if unread = events.scanner.Bytes(); p.dropsEvents.Load() && strings.Contains(string(unread), "lost") {
+				if unread = events.Bytes(); p.dropsEvents.Load() && strings.Contains(string(unread), "lost") {
 					unread = nil
 					p.dropped.Add(1)
 				}
@@ -142,20 +144,16 @@ func (p *program) awaitMetric(expected float64, name string, values ...string) {
 	p.eventually(fmt.Sprint(name, values, " is ", expected), func() bool { return p.metric(name, values...) == expected })
 }
 
-// expectLastingFailure moves the start of the failure back, instead of waiting for 90 seconds.
 func (p *program) expectLastingFailure(reason string) {
 	p.Helper()
 	p.eventually("it has a state", func() bool { return p.metric("stalewatch_own_cache_state") == 1 })
-	health := &p.informer().health
-	p.eventually("it fails as "+reason, func() bool { return health.lastReason() == reason })
-	health.mu.Lock()
-	health.firstAt = health.firstAt.Add(-stalledAfter)
-	health.mu.Unlock()
+	p.eventually("it fails as "+reason, func() bool { return p.informer().evidence(time.Now()).failure == reason })
+	backdateFailure(p.informer())
 	p.awaitMetric(1, "stalewatch_own_cache_stale_info", reason)
 }
 
 // inEachInformer covers JSON and protobuf too.
-func inEachInformer(t *testing.T, settings Settings, test func(p *program, start func() toolscache.Store)) {
+func inEachInformer(t *testing.T, settings clientGoSettings, test func(p *program, start func() toolscache.Store)) {
 	for name, create := range map[string]func(*program) toolscache.Store{
 		"typed factory": func(p *program) toolscache.Store {
 			factory := informers.NewSharedInformerFactoryWithOptions(p.clientset, 0, informers.WithNamespace(p.name))
@@ -190,7 +188,7 @@ func inEachInformer(t *testing.T, settings Settings, test func(p *program, start
 }
 
 func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
-	inEachInformer(t, Settings{AuditEvery: 100 * time.Millisecond}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientGoSettings{AuditEvery: 100 * time.Millisecond}, func(p *program, start func() toolscache.Store) {
 		first := p.create("a")
 		store := start()
 		p.expectKeys(store, "a")
@@ -203,7 +201,7 @@ func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
 		changedAt := float64(time.Now().UnixMilli()) / 1000
 		p.eventually("an audit agrees", func() bool { return p.metric("stalewatch_cache_verified_timestamp_seconds") > changedAt })
 		p.expectMetric(1, "stalewatch_own_cache_state", stateOK)
-		if p.informer().progress.current().lists != 1 {
+		if listsOf(p.informer()) != 1 {
 			p.Error("a healthy informer has listed again")
 		}
 		p.stop()
@@ -212,7 +210,7 @@ func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
 }
 
 func TestAnInformerReplacesItsFrozenWatch(t *testing.T) {
-	inEachInformer(t, Settings{}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientGoSettings{}, func(p *program, start func() toolscache.Store) {
 		store := start()
 		p.eventually("it watches", func() bool { return p.faulty.connection.Load() != nil })
 		p.create("a")
@@ -224,20 +222,20 @@ func TestAnInformerReplacesItsFrozenWatch(t *testing.T) {
 }
 
 func TestAnInformerReplacesAWatchThatGetsNoHeaders(t *testing.T) {
-	inEachInformer(t, Settings{}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientGoSettings{}, func(p *program, start func() toolscache.Store) {
 		p.ignoresWatch.Store(true)
 		start()
 		p.eventually("a watch is ignored", func() bool { return !p.ignoresWatch.Load() })
 		p.create("missed")
 		p.awaitMetric(1, "stalewatch_cache_objects")
-		if p.informer().progress.current().lists != 1 {
+		if listsOf(p.informer()) != 1 {
 			p.Error("it has listed again")
 		}
 	})
 }
 
 func TestAnInformerRelistsAfterALostEvent(t *testing.T) {
-	settings := Settings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true}
+	settings := clientGoSettings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true}
 	inEachInformer(t, settings, func(p *program, start func() toolscache.Store) {
 		ghost := p.create("lost-delete")
 		store := start()
@@ -255,7 +253,7 @@ func TestAnInformerRelistsAfterALostEvent(t *testing.T) {
 func TestARefusedInformerReportsWhyAndKeepsTrying(t *testing.T) {
 	for status, reason := range map[int32]string{http.StatusForbidden: reasonForbidden, http.StatusNotFound: reasonNotServed} {
 		t.Run(reason, func(t *testing.T) {
-			p := startProgram(t, Settings{})
+			p := startProgram(t, clientGoSettings{})
 			p.create("a")
 			p.faulty.refusal.Store(status)
 			store := p.runSource(p.source())
@@ -287,7 +285,7 @@ func pickySource(next *toolscache.ListWatch, isRepaired *atomic.Bool) *toolscach
 }
 
 func TestAListThatClientGoRejectsIsUndecodable(t *testing.T) {
-	p := startProgram(t, Settings{})
+	p := startProgram(t, clientGoSettings{})
 	p.create("a")
 	var isRepaired atomic.Bool
 	store := p.runSource(pickySource(p.source(), &isRepaired))
@@ -309,7 +307,7 @@ func withoutStreaming(next toolscache.WatchFunc) toolscache.WatchFunc {
 }
 
 func TestAListAndAWatchThatDifferAreBothNamed(t *testing.T) {
-	p := startProgram(t, Settings{})
+	p := startProgram(t, clientGoSettings{})
 	secrets := toolscache.NewListWatchFromClient(p.clientset.CoreV1().RESTClient(), "secrets", p.name, fields.Everything())
 	p.runSource(&toolscache.ListWatch{ListFunc: p.source().List, WatchFunc: withoutStreaming(secrets.Watch)})
 	both := fmt.Sprintf(`"list"="/api/v1/namespaces/%[1]s/configmaps" "watch"="/api/v1/namespaces/%[1]s/secrets"`, p.name)
@@ -318,7 +316,7 @@ func TestAListAndAWatchThatDifferAreBothNamed(t *testing.T) {
 }
 
 func TestAWatchThatIgnoresItsOptionsIsLeftAlone(t *testing.T) {
-	p := startProgram(t, Settings{})
+	p := startProgram(t, clientGoSettings{})
 	ignoring := func(metav1.ListOptions) (watch.Interface, error) { return p.source().Watch(metav1.ListOptions{}) }
 	store := p.runSource(&toolscache.ListWatch{ListFunc: p.source().List, WatchFunc: withoutStreaming(ignoring)})
 	p.eventually("it says so", func() bool { return p.hasLogged("Cannot follow a watch") })
@@ -328,7 +326,7 @@ func TestAWatchThatIgnoresItsOptionsIsLeftAlone(t *testing.T) {
 }
 
 func TestAListInPagesWithAFixedVersionStillHeals(t *testing.T) {
-	p := startProgram(t, Settings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true})
+	p := startProgram(t, clientGoSettings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true})
 	p.create("a")
 	p.create("b")
 	store := p.runSource(&toolscache.ListWatch{WatchFunc: withoutStreaming(p.source().Watch), ListFunc: func(options metav1.ListOptions) (runtime.Object, error) {
@@ -344,9 +342,9 @@ func TestAListInPagesWithAFixedVersionStillHeals(t *testing.T) {
 }
 
 func TestOnlyInformersAreFollowedAndEachByItself(t *testing.T) {
-	p := startProgram(t, Settings{})
+	p := startProgram(t, clientGoSettings{})
 	p.create("a")
-	list, err := p.source().List(metav1.ListOptions{ResourceVersion: anyVersion, Limit: pageSize})
+	list, err := p.source().List(metav1.ListOptions{ResourceVersion: anyVersion, Limit: 500})
 	p.must(err)
 	events, err := p.source().Watch(metav1.ListOptions{ResourceVersion: list.(*corev1.ConfigMapList).ResourceVersion, AllowWatchBookmarks: true})
 	p.must(err)
@@ -375,7 +373,7 @@ func TestWrapConfigUsesTheGivenRegistererAndSurvivesBadArguments(t *testing.T) {
 }
 
 func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
-	p := startProgram(t, Settings{DisableWatchRenewal: true})
+	p := startProgram(t, clientGoSettings{DisableWatchRenewal: true})
 	factory := informers.NewSharedInformerFactory(p.clientset, 0)
 	factory.InformerFor(&corev1.ConfigMap{}, func(_ kubernetes.Interface, resync time.Duration) toolscache.SharedIndexInformer {
 		return NewInformer(p.config, p.source(), &corev1.ConfigMap{}, resync, toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc})
@@ -424,7 +422,7 @@ func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
 }
 
 func TestAKeyThatAWorkerGivesUpOnLeavesNothingBehind(t *testing.T) {
-	p := startProgram(t, Settings{})
+	p := startProgram(t, clientGoSettings{})
 	plain := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
 	failed := errors.New("failed")
 	queue, handle := GateQueue(p.name, p.config, plain, func(context.Context, string) error { return failed })
@@ -433,7 +431,7 @@ func TestAKeyThatAWorkerGivesUpOnLeavesNothingBehind(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 	queue.Forget("key")
-	if left := queue.(*ownQueue[string]).gate.objects; len(left) > 0 {
-		t.Errorf("the gate keeps %v", left)
+	if left := fieldAt(queue, "gate.objects").Len(); left > 0 {
+		t.Errorf("the gate keeps %d keys", left)
 	}
 }

@@ -3,15 +3,17 @@
 package stalewatch
 
 import (
+	"cmp"
 	"context"
 	"reflect"
+	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
@@ -22,22 +24,19 @@ type coveredCache struct {
 }
 
 // wrapNewCache wraps the cache that the option creates, or controller-runtime if it is nil.
-func (c *cluster) wrapNewCache(create cache.NewCacheFunc) cache.NewCacheFunc {
+func wrapNewCache(covered *cluster, create cache.NewCacheFunc) cache.NewCacheFunc {
 	if create == nil {
 		create = cache.New
 	}
 	return func(config *rest.Config, options cache.Options) (cache.Cache, error) {
 		created, err := create(config, options)
 		// A program with its own kind of cache may rely on that type.
-		if err != nil || !isFromControllerRuntime(created) {
-			// Its reads stay unseen, so any type may be read from it.
-			for _, isReadLive := range c.readLive {
-				isReadLive.Store(false)
-			}
+		isWrapped := err == nil && isFromControllerRuntime(created)
+		covered.writes.noteCache(isWrapped)
+		if !isWrapped {
 			return created, err
 		}
-		c.seesReads.Store(true)
-		return &coveredCache{Cache: created, cluster: c}, nil
+		return &coveredCache{Cache: created, cluster: covered}, nil
 	}
 }
 
@@ -57,8 +56,9 @@ func (c *coveredCache) GetInformer(
 	ctx context.Context, object client.Object, options ...cache.InformerGetOption,
 ) (cache.Informer, error) {
 	found, err := c.Cache.GetInformer(ctx, object, options...)
-	if kind, kindErr := apiutil.GVKForObject(object, c.cluster.scheme); kindErr == nil {
-		awaitedTypes.noteAttempt(ctx, c.cluster, kind, err)
+	kind, kindErr := kindOf(object, c.cluster.writes.scheme)
+	if kindErr == nil && (err == nil || controller.ReconcileIDFromContext(ctx) == "") {
+		awaitedTypes.noteAttempt(ctx, c.cluster.group, kind, err)
 	}
 	return found, err
 }
@@ -68,7 +68,7 @@ func (c *coveredCache) IndexField(
 ) error {
 	err := c.Cache.IndexField(ctx, object, field, extract)
 	if err == nil {
-		c.cluster.indexes.Store(indexKey{c.cluster.typeOf(object), field}, extract)
+		c.cluster.writes.noteIndex(object, field, func(indexed apiObject) []string { return extract(indexed) })
 	}
 	return err
 }
@@ -76,66 +76,67 @@ func (c *coveredCache) IndexField(
 func (c *coveredCache) Get(
 	ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption,
 ) error {
-	c.noteRead(object)
-	from := c.lagging(ctx, object)
-	if from == nil {
-		return c.Cache.Get(ctx, key, object, options...)
-	}
-	c.awaitWrites(ctx, from, cachedRead{key: key})
-	return c.getOverlaid(ctx, from, key, object, options)
+	return c.cluster.writes.get(ctx, key, object, func(into apiObject) error {
+		return c.Cache.Get(ctx, key, into, options...)
+	})
 }
 
 func (c *coveredCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	c.noteRead(list)
-	from := c.lagging(ctx, list)
-	if from == nil {
-		return c.Cache.List(ctx, list, options...)
+	applied := func() listOptions {
+		all := (&client.ListOptions{}).ApplyOptions(options)
+		return listOptions{
+			namespace: all.Namespace, labelSelector: all.LabelSelector, fieldSelector: all.FieldSelector, limit: int(all.Limit),
+		}
 	}
-	applied := (&client.ListOptions{}).ApplyOptions(options)
-	read := cachedRead{key: client.ObjectKey{Namespace: applied.Namespace}, options: applied}
-	c.awaitWrites(ctx, from, read)
-	return c.listOverlaid(ctx, from, read, list, options)
+	return c.cluster.writes.list(ctx, list, applied, func(limit int) error {
+		if limit == 0 {
+			return c.Cache.List(ctx, list, options...)
+		}
+		return c.Cache.List(ctx, list, append(slices.Clip(options), client.Limit(limit))...)
+	})
 }
 
-// lagging returns the informers that serve the read and lack a write. It's the only cost of a read while none does.
-func (c *coveredCache) lagging(ctx context.Context, into runtime.Object) (found []*informer) {
-	var wanted cachedType
-	for _, each := range allInformers.list() {
-		if each.cluster != c.cluster || (each.overlay.count.Load() == 0 && each.awaitedCount.Load() == 0) {
-			continue
-		}
-		if wanted.Empty() {
-			wanted = c.cluster.typeOf(into)
-		}
-		if each.cachedType == wanted {
-			found = append(found, each)
-		}
-	}
-	if found == nil {
-		return nil
-	}
-	if current := runFrom(ctx); current != nil && current.isMeasureOnly {
-		return nil
-	}
-	return found
-}
-
-// awaitWrites may wait for several informers, one for each namespace of the cache. They share one deadline.
-func (c *coveredCache) awaitWrites(ctx context.Context, from []*informer, read cachedRead) {
-	began := time.Now()
-	for _, each := range from {
-		if c.cluster.delaysReads && each.awaitedCount.Load() > 0 {
-			each.awaitWrites(ctx, read, began)
-		}
-	}
-}
-
-// noteRead finds the types in DisableFor that the program reads from the cache after all, as with a second client.
-func (c *coveredCache) noteRead(into runtime.Object) {
-	if len(c.cluster.readLive) == 0 {
+// noteDisabled takes the options of the cache's client.
+func noteDisabled(covered *cluster, options *client.CacheOptions) {
+	if options == nil {
 		return
 	}
-	if isReadLive := c.cluster.readLive[c.cluster.typeOf(into).GroupKind()]; isReadLive != nil {
-		isReadLive.Store(false)
+	for _, object := range options.DisableFor {
+		covered.writes.noteDisabled(object)
 	}
+}
+
+// cover changes the options of a cache so that the package follows its informers, and returns the rest.Config to create
+// it with. home is nil for the manager's own cache.
+func cover(
+	name string, config *rest.Config, options *cache.Options, with policy, home *cluster,
+) (*cluster, *rest.Config, error) {
+	covered, config, err := newCluster(name, config, cmp.Or(options.Scheme, scheme.Scheme), with)
+	if err != nil {
+		return nil, nil, err
+	}
+	covered.joinManager(home)
+	covered.syncPeriod, covered.specialPeriods = defaultSyncPeriod, specialPeriods(*options)
+	if options.SyncPeriod != nil {
+		covered.syncPeriod = *options.SyncPeriod
+	}
+	options.NewInformer = covered.wrapNewInformer(options.NewInformer)
+	options.HTTPClient = covered.wrapClient(options.HTTPClient)
+	return covered, config, nil
+}
+
+// specialPeriods returns the sync periods that the options set for single types or namespaces.
+func specialPeriods(options cache.Options) []time.Duration {
+	var periods []time.Duration
+	for _, ofNamespace := range options.DefaultNamespaces {
+		periods = appendSyncPeriod(periods, ofNamespace)
+	}
+	for _, ofType := range options.ByObject {
+		periods = appendSyncPeriod(periods, ofType)
+		for _, ofNamespace := range ofType.Namespaces {
+			periods = appendSyncPeriod(periods, ofNamespace)
+		}
+	}
+	slices.Sort(periods)
+	return periods
 }

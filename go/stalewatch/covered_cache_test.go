@@ -2,7 +2,7 @@ package stalewatch
 
 import (
 	"context"
-	"slices"
+	"reflect"
 	"testing"
 	"time"
 
@@ -18,12 +18,14 @@ import (
 
 // backdate makes the attempts for the operator's missing types look like they began long ago. It returns their number.
 func (o *operator) backdate() (count int) {
-	awaitedTypes.mu.Lock()
-	defer awaitedTypes.mu.Unlock()
-	for key, each := range awaitedTypes.attempts {
-		if key.cache == o.name {
-			each.firstAt = each.firstAt.Add(-stalledAfter)
-			awaitedTypes.attempts[key] = each
+	defer lockOf(&awaitedTypes)()
+	all := fieldAt(&awaitedTypes, "attempts")
+	for key, each := range all.Seq2() {
+		if key.FieldByName("cache").String() == o.name {
+			changed := reflect.New(each.Type())
+			changed.Elem().Set(each)
+			*pointerAt[time.Time](changed.Interface(), "firstAt") = time.Now().Add(-stalledAfter)
+			all.SetMapIndex(key, changed.Elem())
 			count++
 		}
 	}
@@ -53,18 +55,6 @@ func TestAMissingTypeIsReportedOnlyWhileAControllerWaitsForIt(t *testing.T) {
 	o.expectMetric(1, "stalewatch_own_cache_stale_info", "gizmos", stateNeverSynced, reasonNotServed)
 	cancel()
 	o.expectMetric(-1, "stalewatch_own_cache_stale_info")
-}
-
-func TestAttemptsCountAsAWaitOnlyIfTheyKeepComing(t *testing.T) {
-	for gap, expected := range map[time.Duration]bool{10 * time.Second: true, time.Minute: false} {
-		now := time.Now()
-		key := awaitedType{cache: "attempts"}
-		set := awaitedTypeSet{attempts: map[awaitedType]attempts{key: {firstAt: now.Add(-time.Hour), lastAt: now.Add(-gap)}}}
-		set.noteAttempt(context.Background(), &cluster{name: key.cache}, key.kind, &meta.NoKindMatchError{})
-		if isReported := slices.Contains(set.overdue(now), [4]string{key.cache}); isReported != expected {
-			t.Errorf("with attempts every %v, the type is reported: %v", gap, isReported)
-		}
-	}
 }
 
 func TestATypeInDisableForDelaysNothingUntilItIsReadFromTheCache(t *testing.T) {

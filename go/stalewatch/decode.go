@@ -5,11 +5,7 @@ package stalewatch
 import (
 	"bytes"
 	"encoding/json"
-	"io"
-	"net/http"
 
-	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	cbor "k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
@@ -50,39 +46,4 @@ func decode(body []byte, into message) error {
 		return runtime.DefaultUnstructuredConverter.FromUnstructured(content, into)
 	}
 	return json.Unmarshal(body, into)
-}
-
-// noDeleteOptions is shared, so nothing may change it.
-var noDeleteOptions = &metav1.DeleteOptions{}
-
-// deleteOptionsOf reads the options of a delete or an eviction, which are in its body. For any other request, and for a
-// body that it cannot read, it returns the defaults.
-func deleteOptionsOf(request *http.Request, written target) *metav1.DeleteOptions {
-	isEviction := written.subresource == "eviction"
-	if !isEviction && request.Method != http.MethodDelete {
-		return noDeleteOptions
-	}
-	eviction := &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{}}
-	var content message = eviction.DeleteOptions
-	if isEviction {
-		content = eviction
-	}
-	if decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
-		return eviction.DeleteOptions
-	}
-	return noDeleteOptions
-}
-
-// copyOfBody returns nil if the body can be read only once.
-func copyOfBody(request *http.Request) []byte {
-	if request.GetBody == nil {
-		return nil
-	}
-	reader, err := request.GetBody()
-	if err != nil {
-		return nil
-	}
-	defer reader.Close()
-	body, _ := io.ReadAll(reader)
-	return body
 }

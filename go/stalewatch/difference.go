@@ -113,7 +113,7 @@ func (i *informer) contents() (contents, error) {
 	} else if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
 		return found, errNotComparable
 	}
-	items, hasItems := readBehind(&i.storeLock, readLimit, i.store().List)
+	items, hasItems := i.items()
 	if !hasItems {
 		return found, errNotComparable
 	}
@@ -152,7 +152,7 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 		if err := pageRate.Wait(ctx); err != nil || i.isStopped.Load() {
 			return found, errNotComparable
 		}
-		page, err := i.cluster.listVersions(ctx, listed, options)
+		page, err := i.group.listVersions(ctx, listed, options)
 		if err != nil {
 			return found, err
 		}
@@ -160,7 +160,7 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 		found.cost += len(page.objects)
 		maps.DeleteFunc(page.objects, func(key string, _ uint64) bool { return !with.includes(key) })
 		if stored.isUnordered {
-			page.keepOnlyKeys()
+			keepOnlyKeys(&page)
 		}
 		found.addPage(page, stored, unlisted)
 		if remaining := page.RemainingItemCount; with.firstPage > 0 && !found.isComplete {
@@ -173,10 +173,10 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 	return found, nil
 }
 
-func (l *versionList) keepOnlyKeys() {
-	l.ResourceVersion = strconv.Itoa(presentVersion)
-	for key := range l.objects {
-		l.objects[key] = presentVersion
+func keepOnlyKeys(page *versionList) {
+	page.ResourceVersion = strconv.Itoa(presentVersion)
+	for key := range page.objects {
+		page.objects[key] = presentVersion
 	}
 }
 

@@ -30,20 +30,19 @@ type namedEvent struct {
 	at   moment
 }
 
-// announceEvent must be called before the informer gets the event.
-func (i *informer) announceEvent(event watch.Event) {
+// announce must be called before the informer gets the event. scope may be nil.
+func (l *eventLog) announce(event watch.Event, scope *scope) {
 	if !hasTracerProvider() {
 		return
 	}
 	object, isObject := event.Object.(metav1.Object)
 	change := changeNames[event.Type]
-	scope := i.scope.Load()
 	if !isObject || change == "" || scope == nil {
 		return
 	}
 	text := change + " " + resourceName(scope.GroupVersionResource) + " " + keyOf(object)
 	named := &namedEvent{change: change, text: text, at: currentMoment()}
-	for pending := range i.cluster.root().pendingEvents.Range {
+	for pending := range l.pending.Range {
 		pending.(*pendingEvents).note(object, named)
 	}
 }

@@ -14,36 +14,9 @@ import (
 // minWait is the shortest wait before a reconcile that gets a span.
 const minWait = 10 * time.Millisecond
 
-// The values of stalewatch.link.reason.
-const (
-	linkRequeue = "requeue"
-	linkRetry   = "retry"
-	linkSkip    = "skip"
-)
-
-// predecessor is a traced reconcile that was skipped, has failed or has asked for a requeue.
-type predecessor struct {
-	span   trace.SpanContext
-	reason string
-	// endedAt is, for a skip, when the caches caught up, and 0 until then.
-	endedAt moment
-}
-
-// newPredecessor returns nil without a tracer provider.
-func newPredecessor(span trace.Span, reason string, endedAt moment) *predecessor {
-	if ids := span.SpanContext(); ids.IsValid() {
-		return &predecessor{span: ids, reason: reason, endedAt: endedAt}
-	}
-	return nil
-}
-
-func (p *predecessor) is(reason string) bool {
-	return p != nil && p.reason == reason
-}
-
 // startSpan starts the trace of a reconcile, with its triggers and the waits before it. A reconcile can have several
 // causes, so it has no parent. state may be nil. The caller holds the mutex.
-func (g *Gate[request]) startSpan(
+func (g *gate[request]) startSpan(
 	ctx context.Context, req request, state *object, now moment,
 ) (context.Context, trace.Span) {
 	if now < g.untracedUntil && !hasTracerProvider() {
@@ -63,7 +36,7 @@ func (g *Gate[request]) startSpan(
 	hasRecorded.Store(true)
 	identity := identityOf(g.name, req)
 	span.SetAttributes(identity...)
-	ctx = describeReconcile(ctx, span, req)
+	ctx = g.describeReconcile(ctx, span, req)
 	due, events := g.causes.peek(req)
 	if state.requeue != nil {
 		due[causeRequeue] = state.requeue.first.due
@@ -121,7 +94,7 @@ func recordWait(
 	}
 	// The wall clock may have been set since the start of the process.
 	now := time.Now()
-	origin := now.Add(-now.Sub(processStart))
+	origin := now.Add(-momentOf(now))
 	_, span := tracer.Start(ctx, name, trace.WithTimestamp(origin.Add(from)))
 	span.SetAttributes(slices.Concat(identity, own)...)
 	span.End(trace.WithTimestamp(origin.Add(until)))

@@ -8,7 +8,6 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,16 +15,6 @@ import (
 	"k8s.io/client-go/rest"
 	clientcmd "k8s.io/client-go/tools/clientcmd/api"
 )
-
-func readTable[row any](t *testing.T, name string) []row {
-	t.Helper()
-	var rows []row
-	text, err := os.ReadFile("testdata/" + name)
-	if err = errors.Join(err, json.Unmarshal(text, &rows)); err != nil || len(rows) == 0 {
-		t.Fatal("cannot read the table:", err)
-	}
-	return rows
-}
 
 // failureRow is a row of failure-reasons.json, and the API server that fails in this way.
 type failureRow struct {
@@ -91,23 +80,6 @@ func TestErrorsThatClientGoKeepsOnlyAsText(t *testing.T) {
 	} {
 		if actual := failureOf(err).reason; actual != expected {
 			t.Errorf("%#v: %q, expected %q", err, actual, expected)
-		}
-	}
-}
-
-// A wrapper in the rest.Config can add credentials below the package's transport.
-func TestMissingCredentialsCountWhileClientGoRepeatsTheRequest(t *testing.T) {
-	for text, expected := range map[string]string{
-		"getting credentials: no":                 reasonUnauthorized,
-		"remote error: tls: certificate required": reasonUnauthorized,
-		"remote error: tls: internal error":       reasonUnreachable,
-	} {
-		idle := idleInformer()
-		_, _ = (&call{informer: idle}).attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
-			return nil, errors.New(text)
-		}))
-		if actual := idle.health.lastReason(); actual != expected {
-			t.Errorf("%s: %q, expected %q", text, actual, expected)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (f *firstList) avoidOldObjects(listing *informer, request *http.Request) *h
 		return request
 	}
 	if f.deadline.IsZero() {
-		f.deadline = time.Now().Add(listing.cluster.firstListLimit)
+		f.deadline = time.Now().Add(listing.group.firstListLimit)
 	}
 	ctx, cancel := context.WithDeadline(request.Context(), f.deadline)
 	defer cancel()
@@ -74,14 +74,14 @@ func (f *firstList) avoidOldObjects(listing *informer, request *http.Request) *h
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(listing.cluster.timing.tick):
+		case <-time.After(listing.group.timing.tick):
 		}
 	}
 	if request.Context().Err() == nil {
 		f.hasGivenUp = true
 		listing.count(listFailures, labelVersionTooLarge, purposeHead)
 		listing.logger().Error(nil, "Starting with objects that may be out of date",
-			"waited", listing.cluster.firstListLimit.String(),
+			"waited", listing.group.firstListLimit.String(),
 			"remedy", "The API server couldn't show that its own cache is up to date. Check it and etcd.")
 	}
 	return request

@@ -61,7 +61,7 @@ func TestWhatIsNoEventIsAnError(t *testing.T) {
 
 func TestAnErrorFrameKeepsItsStatus(t *testing.T) {
 	for _, isProtobuf := range []bool{false, true} {
-		kind, status, err := framesOf(errorFrame(&errRelist.ErrStatus, isProtobuf), isProtobuf).Decode()
+		kind, status, err := framesOf(errorFrame(&apierrors.NewResourceExpired("too old").ErrStatus, isProtobuf), isProtobuf).Decode()
 		if err != nil || kind != watch.Error || !apierrors.IsResourceExpired(apierrors.FromObject(status)) {
 			t.Errorf("protobuf %v: %v %v %v", isProtobuf, kind, status, err)
 		}
@@ -75,7 +75,7 @@ func TestAProtobufListMustBeComplete(t *testing.T) {
 	}}
 	body := enveloped(list)
 	page, err := decodeProtobufList(bytes.NewReader(body))
-	if err != nil || page.ResourceVersion != "9" || page.Continue != "next" || !maps.Equal(page.objects, objects{"a": 5, "shop/b": 6}) {
+	if err != nil || page.ResourceVersion != "9" || page.Continue != "next" || !maps.Equal(page.objects, map[string]uint64{"a": 5, "shop/b": 6}) {
 		t.Errorf("%+v %v", page, err)
 	}
 	if _, err := decodeProtobufList(bytes.NewReader(body[:readSize])); err == nil {

@@ -12,24 +12,34 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
-	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Gate delays the reconcile of an object while a cache lacks what an earlier reconcile of that object has written. That
-// takes a quarter of a second at most if reads show those writes anyway, and otherwise up to [Settings.MaxWait]. The
-// object occupies no worker meanwhile. A new leader first waits for the writes of the previous one.
-//
-// A Gate belongs to one controller. Make it the controller's Reconciler, and create the controller with [Gate.Options].
-type Gate[request comparable] struct {
-	// MeasureOnly turns the gate off: each reconcile runs, and metrics and traces still show the waits that it would
-	// have had. Its reads return just what the cache has. Set it before the manager starts.
-	MeasureOnly bool
+// framework is what a gate needs to know about the library that runs its controller.
+type framework[request comparable] struct {
+	// nameOf returns false for a request that names no object.
+	nameOf func(request) (types.NamespacedName, bool)
+	// addWithPriority ignores the priority if the queue has none.
+	addWithPriority func(workqueue.TypedRateLimitingInterface[request], request, int)
+	// isTerminal is true for an error after which no retry comes.
+	isTerminal func(error) bool
+	// isMeasureOnly lets each reconcile run, and only measures the waits that it would have had.
+	isMeasureOnly func() bool
+}
 
+// gateResult is what a reconcile asks of its queue.
+type gateResult struct {
+	Requeue      bool
+	RequeueAfter time.Duration
+}
+
+// gate belongs to one controller. It holds back each request whose earlier writes a cache lacks, and measures and
+// traces the reconciles that run.
+type gate[request comparable] struct {
+	framework  framework[request]
 	name       string
 	spanName   string
-	reconciler reconcile.TypedReconciler[request]
 	outcomes   outcomeCounters
 	conflicts  prometheus.Counter
 	intervals  intervals
@@ -63,41 +73,26 @@ type Gate[request comparable] struct {
 	written map[schema.GroupResource]bool
 }
 
-// NewGate returns a gate around the reconciler. Give it the name of the controller, which by default is the kind in
-// lower case, so that its metrics have the same label "controller" as those of controller-runtime.
-func NewGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
-	registerMetrics()
-	return newGate(name, reconciler)
-}
-
-func newGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
-	gate := &Gate[request]{
-		name:       name,
-		spanName:   name + " reconcile",
-		reconciler: reconciler,
-		outcomes:   newOutcomeCounters(name),
-		conflicts:  conflicts.WithLabelValues(name),
-		intervals:  intervals{controller: name, series: map[string]*intervalSeries{}},
-		work:       newWorkCounters(name),
-		objects:    map[request]*object{},
-		written:    map[schema.GroupResource]bool{},
+func newGate[request comparable](name string, with framework[request]) *gate[request] {
+	created := &gate[request]{
+		name:      name,
+		spanName:  name + " reconcile",
+		framework: with,
+		outcomes:  newOutcomeCounters(name),
+		conflicts: conflicts.WithLabelValues(name),
+		intervals: intervals{controller: name},
+		work:      newWorkCounters(name),
+		objects:   map[request]*object{},
+		written:   map[schema.GroupResource]bool{},
 	}
-	gate.lifetime, gate.end = context.WithCancel(context.Background())
-	gate.causes.origins.controller = name
-	gate.causes.loops.gauge = writeLoopObjects.WithLabelValues(name)
-	gate.running.limit = stuckAfter
-	return gate
+	created.lifetime, created.end = context.WithCancel(context.Background())
+	created.causes.init(name, with.nameOf)
+	created.running.limit = stuckAfter
+	return created
 }
 
-// String names the Source in the log of the controller.
-func (g *Gate[request]) String() string {
-	return "stalewatch gate: " + g.name
-}
-
-// Start implements source.TypedSource, for a controller that cannot use [Gate.Options]. Pass the gate to
-// WatchesRawSource then, so that it can enqueue an object when the cache has caught up. Such a controller sees each
-// delayed reconcile as one that has done nothing, which loses the object's priority and can reset its backoff.
-func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimitingInterface[request]) error {
+// startAsSource is for a controller that hands its queue to the gate, instead of letting the gate wrap it.
+func (g *gate[request]) startAsSource(ctx context.Context, queue workqueue.TypedRateLimitingInterface[request]) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.isSource {
@@ -113,34 +108,28 @@ func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimi
 	return nil
 }
 
-func (g *Gate[request]) errShared() error {
+func (g *gate[request]) errShared() error {
 	return errors.New("the gate " + g.name + " already belongs to a controller: create one for each")
 }
 
 // attach exports the metrics that a running controller has from the start. It may be called more than once. cluster is
 // nil unless the manager is known to come from NewManager.
-func (g *Gate[request]) attach(cluster *cluster) {
+func (g *gate[request]) attach(cluster *cluster) {
 	if cluster != nil {
 		// Without a manager, each informer and each handler may have its own period.
-		if cluster.relays == nil {
-			g.resyncs.exportPeriod(g.name, cluster)
+		if cluster.hasManager {
+			g.resyncs.exportPeriod(g.name, cluster.group)
 		}
-		cluster.controllers.Store(g.name, g)
+		cluster.addController(g.name, g)
 		g.cluster.Store(cluster)
-		for _, each := range allInformers.list() {
-			if each.cluster.ofManager() == cluster {
-				each.createGateCounters()
-			}
-		}
 	}
-	for _, each := range ranges {
-		g.intervals.createCounters(each.name)
-	}
-	g.intervals.createCounters(lastRange)
+	g.intervals.createRanges()
 }
 
-// Reconcile implements reconcile.TypedReconciler.
-func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reconcile.Result, err error) {
+// run calls reconcile, unless the request must wait.
+func (g *gate[request]) run(
+	ctx context.Context, req request, reconcile func(context.Context) (gateResult, error),
+) (result gateResult, err error) {
 	g.checkSetup.Do(func() {
 		g.expectsCall.Store(false)
 		g.attach(clusterFrom(ctx))
@@ -148,7 +137,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 		g.stopWithManager(clusterFrom(ctx))
 	})
 	if !g.awaitEarlierLeaders() {
-		return reconcile.Result{}, nil
+		return gateResult{}, nil
 	}
 	// The queue of Options hands out no object that must wait. Any other queue does.
 	if _, isHeld := g.hold(ctx, req, 0); isHeld {
@@ -157,7 +146,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 
 	ctx, span, begun := g.begin(ctx, req)
 	defer span.End()
-	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins, isMeasureOnly: g.MeasureOnly}
+	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins, isMeasureOnly: g.framework.isMeasureOnly()}
 	if span.IsRecording() {
 		current.request = req
 	}
@@ -166,8 +155,12 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 	}
 	// A panic leaves this error in place, and continues to the controller.
 	err = errPanic
-	begun.estimate = g.resyncs.begin(ctx, g.name, req)
-	begun.estimate.sources = g.causes.sourcesOf(req)
+	if name, isNamed := g.framework.nameOf(req); isNamed {
+		if home := clusterFrom(ctx); home != nil {
+			begun.estimate = g.resyncs.begin(home.group, g.name, name)
+			begun.estimate.sources = g.causes.sourcesOf(req)
+		}
+	}
 	g.running.add(current, begun.at)
 	defer func() {
 		g.running.remove(current)
@@ -177,17 +170,15 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 			g.releaseResources()
 		}
 	}()
-	return g.reconciler.Reconcile(current, req)
+	return reconcile(current)
 }
 
-var errPanic = errors.New("the reconcile has panicked")
-
-func (g *Gate[request]) logMissingSetup(ctx context.Context) {
-	logger := log.FromContext(ctx)
+func (g *gate[request]) logMissingSetup(ctx context.Context) {
+	logger := loggerFrom(ctx)
 	if cluster := clusterFrom(ctx); cluster == nil {
 		logger.Error(nil, "The gate sees no writes: create the manager with stalewatch.NewManager")
-	} else if cluster.relays != nil && !cluster.hasInformer.Load() {
-		logger.Info("The gate has no informer to wait for: use stalewatch.NewInformer for the types that you write")
+	} else if !cluster.hasManager && !cluster.hasInformer.Load() {
+		logger.Info("The gate has no informer to wait for: use clientgo.NewInformer for the types that you write")
 	} else if !cluster.hasInformer.Load() {
 		logger.Info("The gate knows no informer yet: a NewCache of the manager must keep the option NewInformer")
 	}
@@ -208,7 +199,7 @@ type beginning struct {
 }
 
 // begin starts the span of a reconcile that runs, and takes over what the previous one has left.
-func (g *Gate[request]) begin(ctx context.Context, req request) (context.Context, trace.Span, beginning) {
+func (g *gate[request]) begin(ctx context.Context, req request) (context.Context, trace.Span, beginning) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
@@ -234,15 +225,15 @@ func (g *Gate[request]) begin(ctx context.Context, req request) (context.Context
 }
 
 // finish records the result of a reconcile.
-func (g *Gate[request]) finish(
-	req request, span trace.Span, ended *run, begun beginning, result reconcile.Result, err error,
+func (g *gate[request]) finish(
+	req request, span trace.Span, ended *run, begun beginning, result gateResult, err error,
 ) {
 	now := currentMoment()
 	g.resyncs.record(begun.estimate, now-begun.at, err)
 	g.work.record(begun.trigger, begun.at, now)
 	g.countOrigin(req, ended, begun, now)
 	retries := begun.retries
-	outcome := outcomeOf(err, ended.hasChanged.Load())
+	outcome := outcomeOf(err, err != nil && g.framework.isTerminal(err), ended.hasChanged.Load())
 	g.outcomes.record(span, outcome, err)
 	setCorrectedReads(span, ended.correctedReads.Load())
 	var next *requeue
@@ -278,7 +269,7 @@ func (g *Gate[request]) finish(
 }
 
 // countOrigin also follows the streak of the request's own writes.
-func (g *Gate[request]) countOrigin(req request, ended *run, begun beginning, now moment) {
+func (g *gate[request]) countOrigin(req request, ended *run, begun beginning, now moment) {
 	event := begun.trigger.event
 	isOwn := event.scope != nil && g.causes.origins.count(event, now-begun.at) == originOwnWrite
 	switch {
@@ -291,12 +282,12 @@ func (g *Gate[request]) countOrigin(req request, ended *run, begun beginning, no
 	}
 }
 
-func (g *Gate[request]) longestReconcile() time.Duration {
+func (g *gate[request]) longestReconcile() time.Duration {
 	return g.running.longest(currentMoment())
 }
 
 // stateOf creates the state if there is none. The caller holds the mutex.
-func (g *Gate[request]) stateOf(req request) *object {
+func (g *gate[request]) stateOf(req request) *object {
 	state := g.objects[req]
 	if state == nil {
 		state = &object{}
@@ -305,8 +296,18 @@ func (g *Gate[request]) stateOf(req request) *object {
 	return state
 }
 
+// giveUp is for a worker that stops retrying a failing request, whose state no further reconcile would clear.
+func (g *gate[request]) giveUp(req request) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if state := g.objects[req]; state != nil && state.retries.failures > 0 {
+		state.retries, state.previous = backoff{}, nil
+		g.prune(req, state)
+	}
+}
+
 // prune forgets an object for which nothing is outstanding. The caller holds the mutex.
-func (g *Gate[request]) prune(req request, state *object) {
+func (g *gate[request]) prune(req request, state *object) {
 	if len(state.missing) == 0 && state.requeue == nil && state.retries.failures == 0 && state.previous == nil {
 		delete(g.objects, req)
 	}

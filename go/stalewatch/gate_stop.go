@@ -5,14 +5,14 @@ package stalewatch
 import "context"
 
 // stop is for the end of the gate's controller.
-func (g *Gate[request]) stop() {
+func (g *gate[request]) stop() {
 	g.end()
 	g.dropRequeues()
 	g.releaseResources()
 }
 
 // stopWithManager is for a gate without a queue, which can't tell when its controller ends. cluster may be nil.
-func (g *Gate[request]) stopWithManager(cluster *cluster) {
+func (g *gate[request]) stopWithManager(cluster *cluster) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.queue == nil && cluster != nil {
@@ -21,7 +21,7 @@ func (g *Gate[request]) stopWithManager(cluster *cluster) {
 }
 
 // dropRequeues counts the requeues that will never fire.
-func (g *Gate[request]) dropRequeues() {
+func (g *gate[request]) dropRequeues() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for req, state := range g.objects {
@@ -33,12 +33,12 @@ func (g *Gate[request]) dropRequeues() {
 
 // releaseResources ends the timers and gauges that refer to the gate, and through its reconciler to a whole cache. A
 // reconcile that outlasts the controller may bring them back, so it calls this again.
-func (g *Gate[request]) releaseResources() {
+func (g *gate[request]) releaseResources() {
 	g.running.stop()
 	g.causes.loops.stop()
 	g.resyncs.unexport(g.name)
 	if home := g.cluster.Load(); home != nil {
-		home.controllers.CompareAndDelete(g.name, g)
+		home.removeController(g.name, g)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

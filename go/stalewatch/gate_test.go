@@ -20,9 +20,8 @@ import (
 func (o *operator) expectNothingKept() {
 	o.Helper()
 	o.eventually("the gate has forgotten all objects", func() bool {
-		o.gate.mu.Lock()
-		defer o.gate.mu.Unlock()
-		return len(o.gate.objects) == 0
+		defer lockOf(o.gate.core)()
+		return fieldAt(o.gate.core, "objects").Len() == 0
 	})
 }
 
@@ -121,7 +120,7 @@ func TestRequeuesAreCountedFromTheStart(t *testing.T) {
 func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
 	inEachForm(t, func(t *testing.T, form form) {
 		o := start(t, setup{form: form})
-		for number := range maxNamedIntervals + 2 {
+		for number := range 32 + 2 {
 			o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 				return RequeueAfter(ctx, fmt.Sprint("Name", number), time.Hour), nil
 			})
@@ -139,7 +138,7 @@ func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
 }
 
 func TestAWaitHasALimit(t *testing.T) {
-	o := start(t, setup{limits: limits{wait: time.Second, check: 10 * time.Millisecond}, settings: Settings{WaitForCache: true}})
+	o := start(t, setup{limits: testLimits{wait: time.Second, check: 10 * time.Millisecond}, settings: Settings{WaitForCache: true}})
 	o.hold()
 	o.write(o.createChild)
 	if o.isSkipped("owner") {
@@ -157,7 +156,7 @@ func TestAWaitEndsWithItsInformer(t *testing.T) {
 	o.must(o.manager.GetCache().RemoveInformer(context.Background(), &corev1.ConfigMap{}))
 	o.expectWake()
 	o.expectMetric(-1, "store_resource_version")
-	if slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.cluster.name == o.name }) {
+	if slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.group.name == o.name }) {
 		t.Fatal("the package keeps the informer, and so its objects")
 	}
 }

@@ -3,6 +3,9 @@
 package stalewatch
 
 import (
+	"reflect"
+	goruntime "runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -74,6 +77,10 @@ type timedHandler struct {
 	since       time.Time
 }
 
+func (t *timedHandler) deliver(old, item any, isListed bool) *deliveries {
+	return t.informer.group.root().events.deliveries.begin(t, t.informer.scope.Load(), old, item, isListed)
+}
+
 func (t *timedHandler) OnAdd(object any, isInFirstList bool) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
@@ -129,4 +136,63 @@ func (t *timedInformer[options]) RemoveEventHandler(registered registration) err
 		t.handlers.remove(registered)
 	}
 	return err
+}
+
+// isInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
+// would hold up all later ones, and an object that they miss gets an event of its own anyway. Their context has nothing
+// that tells them from other code, so we look for our own wrapper on the stack.
+func isInEventHandler() bool {
+	callers := make([]uintptr, 128)
+	frames := goruntime.CallersFrames(callers[:goruntime.Callers(0, callers)])
+	for {
+		frame, hasMore := frames.Next()
+		if strings.Contains(frame.Function, ".(*timedHandler).") {
+			return true
+		}
+		if !hasMore {
+			return false
+		}
+	}
+}
+
+// transform is the cache's Transform. client-go never calls it concurrently for one informer, so neither do we.
+type transform struct {
+	lock foreignLock
+	mu   sync.Mutex
+	// change is set before the informer starts, and may be nil.
+	change toolscache.TransformFunc
+}
+
+// SetTransform is how controller-runtime passes on the Transform that its options select for this informer.
+func (t *timedInformer[options]) SetTransform(change toolscache.TransformFunc) error {
+	own := &t.handlers.informer.transform
+	var shared toolscache.TransformFunc
+	if change != nil {
+		shared = func(item any) (any, error) {
+			own.mu.Lock()
+			defer own.mu.Unlock()
+			return change(item)
+		}
+	}
+	err := t.SharedIndexInformer.SetTransform(shared)
+	if err == nil {
+		own.change = shared
+	}
+	return err
+}
+
+// apply returns nil if the Transform fails, blocks, or returns another type.
+func (t *transform) apply(object apiObject) apiObject {
+	if t.change == nil {
+		return object
+	}
+	result, _ := readBehind(&t.lock, readLimit, func() apiObject {
+		// The informer is about to meet the same panic, and reports it.
+		defer func() { _ = recover() }()
+		if changed, err := t.change(object); err == nil && reflect.TypeOf(changed) == reflect.TypeOf(object) {
+			return changed.(apiObject)
+		}
+		return nil
+	})
+	return result
 }

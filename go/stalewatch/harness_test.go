@@ -9,14 +9,12 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/go-logr/logr/funcr"
 	"go.opentelemetry.io/otel"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,17 +33,23 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// patience only catches hangs.
-const patience = time.Minute
-
 var (
 	serverConfig *rest.Config
 	live         client.Client
-	spans        = &spanRecorder{}
 	operators    atomic.Int32
-	never        = limits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: time.Hour}
-	polling      = limits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: 10 * time.Millisecond}
+	never        = testLimits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: time.Hour}
+	polling      = testLimits{wait: time.Hour, doubt: time.Hour, hold: time.Hour, event: time.Hour, check: 10 * time.Millisecond}
 )
+
+// testLimits has those of waits, and the time between two polls.
+type testLimits struct {
+	wait, doubt, hold, event, check time.Duration
+}
+
+func (l testLimits) apply(polls *healingPolicy, waits *writePolicy) {
+	polls.pollPeriod = l.check
+	waits.limits = limits{wait: l.wait, doubt: l.doubt, hold: l.hold, event: l.event}
+}
 
 // TestMain needs etcd and kube-apiserver, as envtest does.
 func TestMain(m *testing.M) {
@@ -73,12 +77,6 @@ type network struct {
 	held    sync.RWMutex
 	watches sync.Map
 	answer  func(*http.Response) (*http.Response, error)
-}
-
-type roundTripper func(*http.Request) (*http.Response, error)
-
-func (send roundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
-	return send(request)
 }
 
 func (n *network) wrap(next http.RoundTripper) http.RoundTripper {
@@ -111,7 +109,7 @@ type work func(ctx context.Context) (reconcile.Result, error)
 
 // operator is a real manager with one controller, in a namespace of its own. Its name is also that of both.
 type operator struct {
-	*testing.T
+	*tester
 	client.Client
 	network
 	name    string
@@ -126,9 +124,6 @@ type operator struct {
 	ended chan bool
 	// priorities has that of each request that has left a priority queue.
 	priorities chan int
-
-	logMu sync.Mutex
-	log   []string
 }
 
 // form is how the gate is attached to its controller.
@@ -154,7 +149,7 @@ func inEachForm(t *testing.T, test func(*testing.T, form)) {
 
 type setup struct {
 	cache  func(namespace string) cache.Options
-	limits limits
+	limits testLimits
 	// existing objects are created first.
 	existing []client.Object
 	// cached defaults to ConfigMaps.
@@ -172,7 +167,7 @@ type setup struct {
 
 func start(t *testing.T, with setup) *operator {
 	t.Helper()
-	o := &operator{T: t, name: fmt.Sprintf("test-%d", operators.Add(1)), next: make(chan work, 1), ended: make(chan bool, 1000), release: func() {}}
+	o := &operator{tester: &tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), next: make(chan work, 1), ended: make(chan bool, 1000), release: func() {}}
 	o.answer = with.answer
 	o.must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}))
 	for _, object := range with.existing {
@@ -206,7 +201,7 @@ func (o *operator) createManager(with setup) {
 	if with.cache != nil {
 		options.Cache = with.cache(o.name)
 	}
-	if with.limits == (limits{}) {
+	if with.limits == (testLimits{}) {
 		with.limits = never
 	}
 	config := rest.CopyConfig(serverConfig)
@@ -222,10 +217,12 @@ func (o *operator) createManager(with setup) {
 		with.options(&options)
 	}
 	with.settings.Exempt = with.exempt
-	var err error
-	o.manager, err = with.settings.newManager(o.name, config, options, with.limits)
+	chosen, err := with.settings.policy(options.Logger)
 	o.must(err)
-	clusterOf(o.manager).timing = cmp.Or(with.timing, defaultTiming)
+	with.limits.apply(&chosen.healing, &chosen.writes)
+	chosen.healing.timing = cmp.Or(with.timing, chosen.healing.timing)
+	o.manager, err = newManager(o.name, config, options, chosen)
+	o.must(err)
 	o.Client = client.NewNamespacedClient(o.manager.GetClient(), o.name)
 }
 
@@ -316,58 +313,6 @@ func queueOf(t *testing.T, of controller.Controller) <-chan requestQueue {
 	return started
 }
 
-func (o *operator) logger() logr.Logger {
-	return funcr.New(o.addToLog, funcr.Options{})
-}
-
-func (o *operator) addToLog(_, line string) {
-	o.logMu.Lock()
-	defer o.logMu.Unlock()
-	o.log = append(o.log, line)
-}
-
-func (o *operator) hasLogged(text string) bool {
-	o.logMu.Lock()
-	defer o.logMu.Unlock()
-	return slices.ContainsFunc(o.log, func(line string) bool { return strings.Contains(line, text) })
-}
-
-func (o *operator) expectLog(text string) {
-	o.Helper()
-	if !o.hasLogged(text) {
-		o.logMu.Lock()
-		defer o.logMu.Unlock()
-		o.Fatalf("the log lacks %q: %q", text, o.log)
-	}
-}
-
-func (o *operator) must(err error) {
-	o.Helper()
-	if err != nil {
-		o.Fatal(err)
-	}
-}
-
-func receive[value any](t *testing.T, from <-chan value) value {
-	t.Helper()
-	select {
-	case received := <-from:
-		return received
-	case <-time.After(patience):
-		t.Fatal("nothing has happened")
-		panic("unreachable")
-	}
-}
-
-func (o *operator) eventually(what string, isTrue func() bool) {
-	o.Helper()
-	for deadline := time.Now().Add(patience); !isTrue(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			o.Fatal("still not true: ", what)
-		}
-	}
-}
-
 // hold keeps all events back until release.
 func (o *operator) hold() {
 	o.held.Lock()
@@ -381,7 +326,42 @@ func (o *operator) request(name string) reconcile.Request {
 // informer returns the first one of the manager.
 func (o *operator) informer() *informer {
 	all := allInformers.list()
-	return all[slices.IndexFunc(all, func(each *informer) bool { return each.cluster.name == o.name })]
+	return all[slices.IndexFunc(all, func(each *informer) bool { return each.group.name == o.name })]
+}
+
+// eachRow calls visit under the lock, for each write that the informer lacks.
+func eachRow(of *informer, visit func(*ownWrite)) {
+	defer lockOf(of.writes)()
+	for _, rows := range *pointerAt[map[string][]*ownWrite](of.writes, "writes") {
+		for _, row := range rows {
+			visit(row)
+		}
+	}
+}
+
+func hasRow(of *informer, isWanted func(*ownWrite) bool) (isFound bool) {
+	eachRow(of, func(row *ownWrite) { isFound = isFound || isWanted(row) })
+	return isFound
+}
+
+func overlaidIn(of *informer) int32 {
+	return pointerAt[atomic.Int32](of.writes, "overlay.count").Load()
+}
+
+func listsOf(of *informer) int {
+	defer lockOf(&of.progress)()
+	return *pointerAt[int](&of.progress, "lists")
+}
+
+func verifiedAtOf(of *informer) *atomic.Pointer[time.Time] {
+	return pointerAt[atomic.Pointer[time.Time]](of.audit, "verifiedAt")
+}
+
+// backdateFailure moves the start of a failure back, instead of waiting for 90 seconds.
+func backdateFailure(of *informer) {
+	defer lockOf(&of.health)()
+	firstAt := pointerAt[time.Time](&of.health, "firstAt")
+	*firstAt = firstAt.Add(-stalledAfter)
 }
 
 // direct bypasses the manager.
@@ -430,31 +410,13 @@ func (o *operator) expectWake() {
 	}
 }
 
+func sumOf(t *testing.T, name string, values ...string) float64 {
+	return sumIn(t, metrics.Registry, name, values...)
+}
+
 // metric is sumOf for the series of this operator.
 func (o *operator) metric(name string, values ...string) float64 {
 	return sumOf(o.T, name, append([]string{o.name}, values...)...)
-}
-
-// sumOf sums the series that have all these values of labels. A histogram gives its count, and no series gives -1.
-func sumOf(t *testing.T, name string, values ...string) float64 {
-	families, err := metrics.Registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	sum := -1.0
-	for _, family := range families {
-		for _, series := range family.GetMetric() {
-			var own []string
-			for _, label := range series.GetLabel() {
-				own = append(own, label.GetValue())
-			}
-			isForeign := func(value string) bool { return !slices.Contains(own, value) }
-			if family.GetName() == name && !slices.ContainsFunc(values, isForeign) {
-				sum = max(sum, 0) + series.GetCounter().GetValue() + series.GetGauge().GetValue() + float64(series.GetHistogram().GetSampleCount())
-			}
-		}
-	}
-	return sum
 }
 
 func (o *operator) expectMetric(expected float64, name string, values ...string) {
@@ -464,14 +426,10 @@ func (o *operator) expectMetric(expected float64, name string, values ...string)
 	}
 }
 
-func configMap(name string, labels ...string) *corev1.ConfigMap {
-	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}}
-	for _, label := range labels {
-		object.Labels[label] = "yes"
-	}
-	return object
-}
-
 func (o *operator) createChild(ctx context.Context) error {
 	return o.Create(ctx, configMap("child"))
+}
+
+func isBeingDeleted(object metav1.Object) bool {
+	return object.GetDeletionTimestamp() != nil
 }

@@ -8,11 +8,10 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // follow makes later reconciles of the request wait for the writes. ctx is that of the reconcile that has sent them.
-func (g *Gate[request]) follow(
+func (g *gate[request]) follow(
 	ctx context.Context, req request, resource schema.GroupResource, writes []*ownWrite,
 ) {
 	g.mu.Lock()
@@ -23,7 +22,7 @@ func (g *Gate[request]) follow(
 	}
 	for _, row := range writes {
 		onChange := func() {
-			reportTimeout(ctx, g.name, row)
+			row.reportTimeout(ctx, g.name)
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			g.release(req)
@@ -37,26 +36,17 @@ func (g *Gate[request]) follow(
 
 // hold decides about a request that has just left the queue. If it must wait, the gate counts a skip, and enqueues it
 // again later. hold also returns the highest priority with which the request has left the queue during its wait.
-func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (highest int, isHeld bool) {
+func (g *gate[request]) hold(ctx context.Context, req request, priority int) (highest int, isHeld bool) {
 	highest, writes := g.takeBack(req, priority)
 	if len(writes) == 0 {
 		return highest, false
 	}
-	// A store can be ahead of the events that its informer has delivered.
-	informers := map[*informer]bool{}
-	for _, row := range writes {
-		row.informer.check(row.key, 0)
-		informers[row.informer] = true
-	}
-	for each := range informers {
-		each.requestLookups(writes)
-	}
-
+	recheck(writes)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.release(req)
 	state := g.objects[req]
-	if state == nil || len(state.missing) == 0 || g.MeasureOnly {
+	if state == nil || len(state.missing) == 0 || g.framework.isMeasureOnly() {
 		return highest, false
 	}
 	ctx, span := g.startSpan(ctx, req, state, currentMoment())
@@ -74,7 +64,7 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 
 // takeBack ends an earlier hold, so that a write that arrives now does not cause a second reconcile. It returns the
 // higher of both priorities, and the writes that still hold the request.
-func (g *Gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
+func (g *gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
@@ -91,7 +81,7 @@ func (g *Gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
 
 // release forgets the writes that no longer hold the request. If it's held and none is left, release enqueues it. The
 // caller holds the mutex.
-func (g *Gate[request]) release(req request) {
+func (g *gate[request]) release(req request) {
 	state := g.objects[req]
 	if state == nil || len(state.missing) == 0 {
 		return
@@ -113,7 +103,7 @@ func (g *Gate[request]) release(req request) {
 	if state.isHeld && len(state.missing) == 0 {
 		state.isHeld = false
 		if g.queue != nil {
-			addWithPriority(g.queue, req, state.priority)
+			g.framework.addWithPriority(g.queue, req, state.priority)
 		}
 	}
 	g.prune(req, state)
@@ -121,7 +111,7 @@ func (g *Gate[request]) release(req request) {
 
 // releaseLater ends a wait for writes that reads show, because no event may come for a long time. The caller holds the
 // mutex.
-func (g *Gate[request]) releaseLater(req request, state *object) {
+func (g *gate[request]) releaseLater(req request, state *object) {
 	if state.timer != nil {
 		state.timer.Stop()
 		state.timer = nil
@@ -144,7 +134,7 @@ func (g *Gate[request]) releaseLater(req request, state *object) {
 	}
 }
 
-func (g *Gate[request]) longestWait(resource schema.GroupResource) time.Duration {
+func (g *gate[request]) longestWait(resource schema.GroupResource) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var longest time.Duration
@@ -154,21 +144,4 @@ func (g *Gate[request]) longestWait(resource schema.GroupResource) time.Duration
 		}
 	}
 	return longest
-}
-
-// reportTimeout does nothing unless the write has ended a wait with its limit.
-func reportTimeout(ctx context.Context, controller string, missing *ownWrite) {
-	if missing.state() < writeOverdue || !missing.hasTimedOut {
-		return
-	}
-	resource := missing.scope.GroupResource()
-	waited := time.Since(missing.since).Round(time.Second)
-	logger := log.FromContext(ctx, "resource", resource.String(), "key", missing.key, "waited", waited.String())
-	if missing.isCertain {
-		timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing).Inc()
-		logger.Error(nil, "The cache still lacks a write, but the next reconcile no longer waits for it")
-		return
-	}
-	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt).Inc()
-	logger.Info("The cache may never receive a write, so the next reconcile no longer waits for it")
 }

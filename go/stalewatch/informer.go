@@ -3,7 +3,6 @@
 package stalewatch
 
 import (
-	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -12,30 +11,32 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // informer is what the package knows about one informer.
 //
 // Each call of the shared informer or its store goes through a foreignLock.
 type informer struct {
-	cluster *cluster
+	group *group
 	// kind names the type in the log.
 	kind       string
 	isExempt   bool
-	cachedType cachedType
-	// objectType is the pointer type of its objects.
-	objectType reflect.Type
-	// isOverlaid is false for a custom informer, because a response doesn't tell what that will store.
-	isOverlaid bool
-	// isReadLive is nil unless the type is in the client's DisableFor. See cluster.readLive.
-	isReadLive *atomic.Bool
 	syncPeriod time.Duration
 	source     *observedSource
-	// Either shared or relay is set before isFollowed.
-	shared     toolscache.SharedIndexInformer
-	relay      *relay
+	// writes and overlay are set before the informer is followed.
+	writes  ownWrites
+	overlay watchObserver
+	// onScope is called when the scope is first known.
+	onScope func()
+	// status and store are set before isFollowed.
+	status informerStatus
+	store  func() readableStore
+	// isMirrored means that both are a relay's, and isDormant that its reflector seems to have stopped.
+	isMirrored bool
+	isDormant  atomic.Bool
 	isFollowed atomic.Bool
 	running    sync.Once
 	revealing  sync.Once
@@ -61,13 +62,9 @@ type informer struct {
 	storeLock     foreignLock
 	// objects is the size of the store, counted from its events so that a scrape needn't list it.
 	objects atomic.Int64
-	// awaitedCount is the number of writes that a read may have to wait for, for reads that don't take the mutex.
-	awaitedCount atomic.Int32
-	readDelay    readDelay
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
-	overlay      overlay
 	transform    transform
 	pressure     pressure
 	poller       poller
@@ -78,67 +75,107 @@ type informer struct {
 	progress     progress
 	loggedReason string
 
+	// mu is never held during a call of writes, which holds its own mutex while it asks for a view.
 	mu sync.Mutex
-	// writes is the table of the writes that the store lacks, by key, the oldest first.
-	writes  map[string][]*ownWrite
-	lookups lookups
 	// removals has the objects that have left the store since the last poll, and olderRemovals those of the period
 	// before. An event can be faster than the response to its write, and nothing in the store would tell of it.
 	removals      map[string]removal
 	olderRemovals map[string]removal
 	backlog       backlog
 	polledAt      time.Time
-	staleness
+	startedAt     time.Time
+	// version is that of the store at the last poll, and movedAt the time at which it has last changed.
+	version uint64
+	movedAt time.Time
 }
 
-// follow starts to receive the events of the informer, and makes it known to writes and metrics.
+// ownWrites is the record of the process's writes that an informer's store lacks.
+type ownWrites interface {
+	// noteStored and noteRemoved are for an event that the store has applied.
+	noteStored(metav1.Object)
+	noteRemoved(metav1.Object)
+	// checkAll is for each poll, and takes the store's version.
+	checkAll(stored uint64)
+	// lag returns the part of the evidence that comes from writes.
+	lag(now time.Time) cacheLag
+	// lastWritten is the highest version that a write has returned.
+	lastWritten() uint64
+	// isSettled is true if no write is missing.
+	isSettled() bool
+}
+
+// watchObserver learns of lists and events before the informer does, and of a restore of etcd.
+type watchObserver interface {
+	beginList(options metav1.ListOptions, requestedAt moment)
+	notePage(page runtime.Object)
+	endList(version string)
+	noteEvent(kind watch.EventType, object metav1.Object, from *scope, isListing bool)
+	// highestVersion is one that etcd must have, unless it has been restored.
+	highestVersion() uint64
+	dropUndone(head uint64, at moment)
+}
+
+func newInformer(of *group, kind string, isExempt bool) *informer {
+	created := &informer{group: of, kind: kind, isExempt: isExempt}
+	created.audit = newAudit(created)
+	created.handlers.informer = created
+	return created
+}
+
+// createShared creates the informer that this one follows. create is nil for client-go's own.
+func (i *informer) createShared(
+	create newInformerFunc, source toolscache.ListerWatcher, example runtime.Object, resync time.Duration,
+	indexers toolscache.Indexers,
+) toolscache.SharedIndexInformer {
+	// A program with its own informers may rely on their type, so those aren't wrapped.
+	if create != nil {
+		created := create(observeSource(i, source), example, resync, indexers)
+		i.follow(created)
+		// Any other informer is polled from its first request on, but this one may never use the source that we follow.
+		i.poller.wake()
+		return created
+	}
+	// controller-runtime starts with only the namespace index, and the program adds its own through our wrapper.
+	i.storeLock.isHarmless.Store(i.group.hasManager)
+	created := toolscache.NewSharedIndexInformer(observeSource(i, source), example, resync, indexers)
+	i.follow(created)
+	return timeHandlers(created, &i.handlers)
+}
+
+// newInformerFunc is the option NewInformer of a cache.
+type newInformerFunc = func(
+	toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers,
+) toolscache.SharedIndexInformer
+
+// follow starts to receive the events of the informer.
 func (i *informer) follow(shared toolscache.SharedIndexInformer) {
-	i.shared = shared
-	i.handlers.informer = i
 	handler := toolscache.ResourceEventHandlerDetailedFuncs{
 		AddFunc:    i.onAdd,
 		UpdateFunc: i.onUpdate,
 		DeleteFunc: i.onRemoval,
 	}
+	i.status, i.store = shared, func() readableStore { return shared.GetStore() }
 	if _, err := shared.AddEventHandler(handler); err != nil {
-		log.Log.Error(err, "Stalewatch gets no events from an informer, so waits for it end later", "type", i.kind)
+		i.logger().Error(err, "Stalewatch gets no events from an informer, so waits for it end later")
 	}
 	i.register()
 }
 
+// followMirror is for an informer that the package hasn't created. Its lists and watches go to next.
+func (i *informer) followMirror(status informerStatus, store readableStore, next contextSource) {
+	i.status, i.store, i.isMirrored = status, func() readableStore { return store }, true
+	// A mirror runs none of the program's code.
+	i.informerLock.isHarmless.Store(true)
+	i.storeLock.isHarmless.Store(true)
+	i.source = &observedSource{informer: i, next: next}
+	i.register()
+}
+
+// register makes the informer known to writes and metrics.
 func (i *informer) register() {
-	i.writes = map[string][]*ownWrite{}
 	i.isFollowed.Store(true)
 	allInformers.add(i)
-	i.poller.init(i.cluster.limits.check, i.poll)
-}
-
-// informerStatus and readableStore are what the package reads of client-go's informer, or else of a relay's mirror.
-type (
-	informerStatus interface {
-		IsStopped() bool
-		HasSynced() bool
-		LastSyncResourceVersion() string
-	}
-	readableStore interface {
-		GetByKey(key string) (item any, exists bool, err error)
-		List() []any
-		ListKeys() []string
-	}
-)
-
-func (i *informer) status() informerStatus {
-	if i.relay != nil {
-		return &i.relay.mirror
-	}
-	return i.shared
-}
-
-func (i *informer) store() readableStore {
-	if i.relay != nil {
-		return &i.relay.mirror
-	}
-	return i.shared.GetStore()
+	i.poller.init(i.group.pollPeriod, i.poll)
 }
 
 // noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
@@ -171,7 +208,7 @@ func (i *informer) look(limit time.Duration) snapshot {
 		seen = *last
 	}
 	if current, isRead := readBehind(&i.informerLock, limit, func() snapshot {
-		return snapshot{isStopped: i.status().IsStopped(), watched: i.status().LastSyncResourceVersion()}
+		return snapshot{isStopped: i.status.IsStopped(), watched: i.status.LastSyncResourceVersion()}
 	}); isRead {
 		seen.isStopped = current.isStopped
 		seen.watched = current.watched
@@ -196,34 +233,26 @@ func (i *informer) hasSynced() bool {
 	if i.isSynced.Load() {
 		return true
 	}
-	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.status().HasSynced)
+	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.status.HasSynced)
 	return isSynced
 }
 
-// advance starts the next period, and returns the keys of which the store lacks a write.
-func (i *informer) advance(seen snapshot, now time.Time) []string {
+// advance starts the next period, and returns the version of the store.
+func (i *informer) advance(seen snapshot, now time.Time) uint64 {
 	watched := mark{version: parseVersion(seen.watched), changed: i.progress.lastChange()}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.polledAt = now
 	// What the watch delivers under pressure has already been waiting in the network.
 	watched.at = now.Add(-i.pressure.age())
-	i.pressure.advance(now.Sub(processStart))
+	i.pressure.advance(momentOf(now))
 	i.backlog.advance(watched, parseVersion(seen.stored), i.storeLock.blockedFor(now) > 0)
 	i.olderRemovals = i.removals
 	i.removals = nil
-	i.noteVersion(i.reached(seen.stored), now)
-	i.noteRelisted()
-	keys := make([]string, 0, len(i.writes))
-	for key := range i.writes {
-		keys = append(keys, key)
+	if version := i.reached(seen.stored); version != i.version {
+		i.version, i.movedAt = version, now
 	}
-	for key := range i.overlay.snapshot() {
-		if len(i.writes[key]) == 0 {
-			keys = append(keys, key)
-		}
-	}
-	return keys
+	return i.version
 }
 
 func (i *informer) onAdd(item any, isInFirstList bool) {
@@ -233,7 +262,7 @@ func (i *informer) onAdd(item any, isInFirstList bool) {
 		return
 	}
 	if !isInFirstList {
-		i.cluster.root().replays.noteChange(object, currentMoment())
+		i.group.root().events.replays.noteChange(object, currentMoment())
 	}
 	i.checkEvent(object, true)
 }
@@ -246,28 +275,21 @@ func (i *informer) onUpdate(oldItem, item any) {
 	old, ok := oldItem.(metav1.Object)
 	isResync := ok && old.GetResourceVersion() == object.GetResourceVersion()
 	if isResync {
-		i.cluster.root().replays.noteResync(currentMoment())
+		i.group.root().events.replays.noteResync(currentMoment())
 	} else {
-		i.cluster.root().replays.noteChange(object, currentMoment())
+		i.group.root().events.replays.noteChange(object, currentMoment())
 	}
 	i.checkEvent(object, !isResync)
 }
 
-// checkEvent spares most events the cost of their key.
 func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 	i.poller.wake()
-	i.mu.Lock()
 	if isChange {
+		i.mu.Lock()
 		i.backlog.noteHandled(versionOf(object))
+		i.mu.Unlock()
 	}
-	lacksWrites, hasNameless := len(i.writes) > 0, i.hasNameless(object)
-	i.mu.Unlock()
-	if lacksWrites || i.overlay.count.Load() > 0 {
-		i.check(keyOf(object), versionOf(object))
-	}
-	if hasNameless {
-		i.checkNameless(object.GetNamespace())
-	}
+	i.writes.noteStored(object)
 }
 
 func (i *informer) onRemoval(item any) {
@@ -279,7 +301,7 @@ func (i *informer) onRemoval(item any) {
 	if err != nil {
 		return
 	}
-	i.cluster.root().replays.noteChange(object, currentMoment())
+	i.group.root().events.replays.noteChange(object, currentMoment())
 	i.noteRemoval(object)
 }
 
@@ -292,64 +314,17 @@ func (i *informer) noteRemoval(object metav1.Object) {
 		i.removals = map[string]removal{}
 	}
 	i.removals[key] = removal{uid: object.GetUID(), version: versionOf(object)}
-	hasNameless := i.hasNameless(object)
 	i.mu.Unlock()
-	i.check(key, 0)
-	if hasNameless {
-		i.checkNameless(object.GetNamespace())
-	}
-}
-
-// storeEntry is what a store has under one key, and its version from just before.
-type storeEntry struct {
-	object  metav1.Object
-	version string
-}
-
-func (i *informer) readStore(key string, limit time.Duration) (storeEntry, bool) {
-	return readBehind(&i.storeLock, limit, func() storeEntry {
-		store := i.store()
-		// The version comes first, so that the object is at least as new.
-		version := storeVersion(store)
-		item, _, _ := store.GetByKey(key)
-		object, _ := item.(metav1.Object)
-		return storeEntry{object: object, version: version}
-	})
-}
-
-// get returns nil if the store lacks the key, or is blocked.
-func (i *informer) get(key string) metav1.Object {
-	entry, _ := i.readStore(key, readLimit)
-	return entry.object
-}
-
-// reached returns a version up to which the store has all changes. The caller holds the mutex.
-func (i *informer) reached(ofStore string) uint64 {
-	if ofStore != "" {
-		return parseVersion(ofStore)
-	}
-	return i.backlog.stored
-}
-
-// view returns what the informer knows of a key. seen is the version of an event for that key, or 0. The caller holds
-// the mutex.
-func (i *informer) view(key string, seen uint64) cacheView {
-	removed, ok := i.removals[key]
-	if !ok {
-		removed = i.olderRemovals[key]
-	}
-	entry, isRead := i.readStore(key, readLimit)
-	reached := max(seen, removed.version, i.reached(entry.version))
-	return cacheView{reached: reached, cached: entry.object, removed: removed, isBlocked: !isRead}
+	i.writes.noteRemoved(object)
 }
 
 // logger names the informer in each line.
 func (i *informer) logger() logr.Logger {
 	scope := i.scope.Load()
 	if scope == nil {
-		return i.cluster.logger.WithValues("type", i.kind)
+		return i.group.logger.WithValues("type", i.kind)
 	}
-	logger := i.cluster.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
+	logger := i.group.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
 	if scope.namespace != "" {
 		logger = logger.WithValues("namespace", scope.namespace)
 	}
@@ -386,4 +361,9 @@ func (l *informerList) list() []*informer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.items
+}
+
+func (i *informer) receivesWrites() bool {
+	// A mirror has a write before the store does, so it can't end a wait.
+	return !i.isExempt && !i.isMirrored && i.hasAnswer.Load() && !i.isUnordered.Load() && i.scope.Load() != nil
 }

@@ -11,11 +11,8 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
@@ -26,99 +23,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
-
-// fakeInformer never runs: a test fills its store, which has no version.
-type fakeInformer struct {
-	toolscache.SharedIndexInformer
-	store    toolscache.Store
-	isSynced bool
-}
-
-func (f *fakeInformer) GetStore() toolscache.Store { return f.store }
-
-func (f *fakeInformer) HasSynced() bool { return f.isSynced }
-
-type storeWithoutVersion struct{ toolscache.Store }
-
-func (storeWithoutVersion) LastStoreSyncResourceVersion() string { return "" }
-
-// idleInformer selects the label gold.
-func idleInformer() *informer {
-	store := storeWithoutVersion{toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
-	idle := &informer{
-		cluster: &cluster{policy: policy{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}}},
-		shared:  &fakeInformer{store: store, isSynced: true},
-		writes:  map[string][]*ownWrite{},
-	}
-	idle.audit = newAudit(idle)
-	idle.startedAt = time.Now()
-	idle.movedAt = idle.startedAt
-	idle.scope.Store(&scope{labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), fields: fields.Everything()})
-	return idle
-}
-
-func withVersion(name, version string, labels ...string) *corev1.ConfigMap {
-	object := configMap(name, labels...)
-	object.ResourceVersion = version
-	return object
-}
-
-// put stores an object, but delivers no event.
-func (i *informer) put(t *testing.T, object *corev1.ConfigMap) {
-	if err := i.shared.GetStore().Add(object); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// await takes the response to a write that can't enter the overlay.
-func (i *informer) await(writes []write, before metav1.Object) []*ownWrite {
-	return (&ownWrite{informer: i, before: before}).answer(writes)
-}
-
-func (i *informer) awaitUpdate(object *corev1.ConfigMap) []*ownWrite {
-	return i.await([]write{writeOf(object, false)}, nil)
-}
-
-func TestAWriteBehindAMissingCreateOutlastsIt(t *testing.T) {
-	idle := idleInformer()
-	missing := append(idle.awaitUpdate(withVersion("a", "10", "gold")), idle.awaitUpdate(withVersion("a", "11"))...)
-	idle.put(t, withVersion("a", "10", "gold"))
-	idle.check("a", 10)
-	if len(missing) != 2 || missing[0].state() != writeSeen || missing[1].state() == writeSeen {
-		t.Fatal("only the create must have arrived")
-	}
-}
-
-func TestAnOldObjectOutranksTheVersionOfItsCache(t *testing.T) {
-	written := &ownWrite{write: writeOf(withVersion("a", "11"), false), isSelected: true}
-	if written.isShownBy(cacheView{cached: withVersion("a", "10"), reached: 12}) {
-		t.Error("the object is older than the write")
-	}
-	if !written.isShownBy(cacheView{cached: withVersion("a", ""), reached: 12}) {
-		t.Error("without a version of the object, that of the cache decides")
-	}
-}
-
-func TestAnEventBeforeTheResponseEndsTheWait(t *testing.T) {
-	for removed, waits := range map[string]int{"a": 0, "another": 1} {
-		idle := idleInformer()
-		idle.onRemoval(withVersion(removed, "11", "gold"))
-		idle.advance(snapshot{}, time.Now())
-		if missing := idle.await([]write{writeOf(withVersion("a", "11", "gold"), true)}, nil); len(missing) != waits {
-			t.Errorf("after the removal of %s, %d writes are missing", removed, len(missing))
-		}
-	}
-}
-
-func TestRemovalsAreForgottenOnceTheVersionCoversThem(t *testing.T) {
-	idle := idleInformer()
-	idle.onRemoval(withVersion("a", "11", "gold"))
-	idle.advance(snapshot{watched: "11"}, time.Now())
-	idle.advance(snapshot{watched: "11"}, time.Now())
-	if view := idle.view("a", 0); view.removed.version != 0 || view.reached != 11 {
-		t.Errorf("the view is %+v", view)
-	}
-}
 
 func TestNoReconcileWaitsForAVersionThatIsNoLongerServed(t *testing.T) {
 	definition := &unstructured.Unstructured{}
@@ -145,7 +49,7 @@ func TestNoReconcileWaitsForAVersionThatIsNoLongerServed(t *testing.T) {
 	})
 	o.must(live.Patch(ctx, definition, client.RawPatch(types.JSONPatchType, []byte(`[{"op":"replace","path":"/spec/versions/0/served","value":false}]`))))
 	o.eventually("the informer gets 404", func() bool {
-		return clusterOf(o.manager).informersFor(target{GroupVersionResource: gadget("v1", "").GroupVersionKind().GroupVersion().WithResource("gadgets"), namespace: o.name})[0].isUnserved.Load()
+		return slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.group.name == o.name && each.isUnserved.Load() })
 	})
 	o.write(func(ctx context.Context) error { return o.Create(ctx, gadget("v2", "a")) })
 	o.expectSkip(false)
@@ -207,7 +111,7 @@ func TestTheInformersRequestsReachTheServerUnchanged(t *testing.T) {
 	o := start(t, setup{wrap: func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
 			query := request.URL.Query()
-			if isProbe := strings.Contains(query.Get("fieldSelector"), probedName); !isProbe && query.Has("limit") && query.Get("limit") != "500" {
+			if isProbe := strings.Contains(query.Get("fieldSelector"), "stalewatch-test"); !isProbe && query.Has("limit") && query.Get("limit") != "500" {
 				t.Error("the page size has changed:", request.URL)
 			}
 			if query.Has("watch") && !query.Has("timeoutSeconds") {
@@ -266,7 +170,7 @@ func TestAnInformerWithItsOwnSourceIsFollowedAndFreed(t *testing.T) {
 		limits: polling,
 		wrap: func(next http.RoundTripper) http.RoundTripper {
 			return roundTripper(func(request *http.Request) (*http.Response, error) {
-				if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
+				if request.URL.Query().Get("resourceVersion") == "stalewatch-scope" {
 					t.Error("the package has sent a request:", request.URL)
 				}
 				return next.RoundTrip(request)
@@ -285,7 +189,7 @@ func TestAnInformerWithItsOwnSourceIsFollowedAndFreed(t *testing.T) {
 		},
 	})
 	followed := o.informer()
-	o.eventually("the informer is followed", followed.hasAnswer.Load)
+	o.eventually("the informer is followed", followed.receivesWrites)
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)

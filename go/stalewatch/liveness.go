@@ -6,44 +6,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/healthz"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
-
-// LivenessCheck returns a check for the manager's AddHealthzCheck that fails only if a restart is the remedy: an event
-// handler or a store is blocked, a cache stays frozen although a new watch delivers what it lacks, or a reconcile of a
-// gated controller has run for longer than reconcileLimit. A limit of 0 allows reconciles of any length.
-//
-//	err = mgr.AddHealthzCheck("stalewatch", stalewatch.LivenessCheck(mgr, 30*time.Minute))
-//
-// An API server outage can cause the same symptoms in every operator at once. So the check fails only after the symptom
-// has lasted for another 90 seconds, during which the API server has answered and all other caches have worked.
-//
-// Pass the manager that [NewManager] has returned. With any other, the check logs an error and always succeeds.
-func LivenessCheck(mgr manager.Manager, reconcileLimit time.Duration) healthz.Checker {
-	home := clusterOf(mgr)
-	if home == nil {
-		mgr.GetLogger().Error(nil, "The liveness check sees nothing: pass the manager that stalewatch.NewManager returned")
-		return healthz.Ping
-	}
-	check := &liveness{cluster: home, reconcileLimit: reconcileLimit, elected: mgr.Elected()}
-	return func(*http.Request) error { return check.evaluate(time.Now()) }
-}
 
 // liveness never waits for the API server, because the kubelet counts a slow response as a failure. Each call starts a
 // test in the background instead, and reports what the earlier ones have shown.
 type liveness struct {
-	cluster        *cluster
-	reconcileLimit time.Duration
-	elected        <-chan struct{}
-	isTesting      atomic.Bool
+	group *group
+	// findHungController describes a reconcile that has run for too long, or returns nothing.
+	findHungController func() string
+	elected            <-chan struct{}
+	isTesting          atomic.Bool
 
 	mu sync.Mutex
 	// symptom is the text of the one that is being tested. Its tests have all passed from provenFrom to provenUntil. A
@@ -65,7 +43,7 @@ func (l *liveness) evaluate(now time.Time) error {
 	found, informers := l.findSymptom(now)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if found.text != l.symptom || l.cluster.hasHadTroubleSince(l.provenFrom) {
+	if found.text != l.symptom || l.group.hasHadTroubleSince(l.provenFrom) {
 		l.symptom = found.text
 		l.startOver()
 	}
@@ -79,7 +57,7 @@ func (l *liveness) evaluate(now time.Time) error {
 	if !l.hasLogged {
 		l.hasLogged = true
 		// The manager's endpoint only shows the reason of a check that is requested by name.
-		l.cluster.logger.Error(err, "Failing the liveness check")
+		l.group.logger.Error(err, "Failing the liveness check")
 	}
 	return err
 }
@@ -93,18 +71,18 @@ func (l *liveness) startOver() {
 
 // findSymptom returns none while any cache has a problem that a restart wouldn't fix, because a handler or a reconcile
 // may just be waiting for that cache. It also returns one informer for each API server.
-func (l *liveness) findSymptom(now time.Time) (found symptom, servers map[*cluster]*informer) {
-	servers = map[*cluster]*informer{}
+func (l *liveness) findSymptom(now time.Time) (found symptom, servers map[*group]*informer) {
+	servers = map[*group]*informer{}
 	for _, each := range allInformers.list() {
-		if each.cluster.ofManager() != l.cluster || !each.hasSentRequest.Load() {
+		if each.group.ofManager() != l.group || !each.hasSentRequest.Load() {
 			continue
 		}
 		cached := each.scope.Load()
 		if cached == nil || !each.isSynced.Load() || each.health.lastReason() != "" {
 			return symptom{}, nil
 		}
-		servers[each.cluster.root()] = each
-		name := fmt.Sprintf("the %s cache of %s", resourceName(cached.GroupVersionResource), each.cluster.name)
+		servers[each.group.root()] = each
+		name := fmt.Sprintf("the %s cache of %s", resourceName(cached.GroupVersionResource), each.group.name)
 		switch _, reason := each.evidence(now).decide(); {
 		case reason == "" || reason == reasonBacklog:
 		case reason == reasonBlockedHandler && l.isStandby():
@@ -135,31 +113,11 @@ func (l *liveness) isStandby() bool {
 	}
 }
 
-// reconciling is a running gate.
-type reconciling interface {
-	longestReconcile() time.Duration
-}
-
-// findHungController takes the first by name, so that the symptom stays the same from one call to the next.
-func (l *liveness) findHungController() string {
-	var first string
-	for name, gate := range l.cluster.controllers.Range {
-		isHung := l.reconcileLimit > 0 && gate.(reconciling).longestReconcile() > l.reconcileLimit
-		if isHung && (first == "" || name.(string) < first) {
-			first = name.(string)
-		}
-	}
-	if first == "" {
-		return ""
-	}
-	return fmt.Sprintf("a reconcile of controller %s has been running for more than %v", first, l.reconcileLimit)
-}
-
-func (l *liveness) test(found symptom, servers map[*cluster]*informer) {
+func (l *liveness) test(found symptom, servers map[*group]*informer) {
 	defer l.isTesting.Store(false)
 	began := time.Now()
 	// A healthy API server answers in milliseconds, and a new watch sends the changes that it already has at once.
-	ctx, cancel := context.WithTimeout(l.cluster.lifetime, l.cluster.timing.settle)
+	ctx, cancel := context.WithTimeout(l.group.lifetime, l.group.timing.settle)
 	defer cancel()
 	hasPassed := len(servers) > 0 && (found.frozen == nil || newWatchDelivers(ctx, found.frozen))
 	for _, each := range servers {
@@ -186,28 +144,10 @@ func newWatchDelivers(ctx context.Context, frozen *informer) bool {
 	if version == 0 {
 		return false
 	}
-	timing := frozen.cluster.timing
+	timing := frozen.group.timing
 	options := metav1.ListOptions{ResourceVersion: strconv.FormatUint(version, 10)}
 	request := frozen.source.send(ctx, options, &call{informer: frozen, isRenewal: true})
 	defer request.cancel()
 	trial := renewal{source: frozen.source, timing: timing}
 	return trial.await(ctx, request, timing.settle, timing.settle).missed != nil
-}
-
-// noteResponse remembers when any of the program's requests last found an API server unavailable or overloaded.
-func (c *cluster) noteResponse(request *http.Request, response *http.Response, err error) {
-	isTrouble := err != nil && !errors.Is(request.Context().Err(), context.Canceled)
-	if err == nil {
-		status := response.StatusCode
-		isTrouble = status == http.StatusTooManyRequests || status > http.StatusInternalServerError
-	}
-	if isTrouble {
-		now := time.Now()
-		c.ofManager().troubleAt.Store(&now)
-	}
-}
-
-func (c *cluster) hasHadTroubleSince(since time.Time) bool {
-	at := c.troubleAt.Load()
-	return at != nil && !since.IsZero() && at.After(since)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func probeFor(t *testing.T, check *liveness, between func()) error {
 	var err error
 	for range 4 {
 		err = check.evaluate(time.Now())
-		(&operator{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
+		(&tester{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
 		check.mu.Lock()
 		if !check.provenFrom.IsZero() {
 			check.provenFrom = check.provenFrom.Add(-stalledAfter / 2)
@@ -29,15 +30,14 @@ func probeFor(t *testing.T, check *liveness, between func()) error {
 	return err
 }
 
-type hungGate time.Duration
-
-func (g hungGate) longestReconcile() time.Duration { return time.Duration(g) }
+func hungOrders() string { return "controller orders hangs" }
 
 func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 	long := time.Now().Add(-time.Hour)
 	blockHandler := func(i *informer) { i.handlers.longestCall.Store(int64(time.Minute)) }
 	freeze := func(i *informer) { i.health.honorsTimeouts, i.health.deadWatches = true, stalledDeadWatches }
-	hang := func(i *informer) { i.cluster.controllers.Store("orders", hungGate(time.Hour)) }
+	var check *liveness
+	hang := func(*informer) { check.findHungController = hungOrders }
 	for name, each := range map[string]struct {
 		fault func(*informer)
 		// other happens to a second cache, status is that of each request, and delivers is about a new watch.
@@ -48,9 +48,8 @@ func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 	}{
 		"a healthy manager":         {fault: func(*informer) {}},
 		"a blocked handler":         {fault: blockHandler, expected: "an event handler of the audited-"},
-		"a blocked store":           {fault: func(i *informer) { i.storeLock.blockedSince.Store(&long) }, expected: "is blocked"},
+		"a blocked store":           {fault: func(i *informer) { pointerAt[atomic.Pointer[time.Time]](&i.storeLock, "blockedSince").Store(&long) }, expected: "is blocked"},
 		"a hung reconcile":          {fault: hang, expected: "controller orders"},
-		"a reconcile within limits": {fault: func(i *informer) { i.cluster.controllers.Store("orders", hungGate(time.Minute)) }},
 		"a frozen cache":            {fault: freeze, delivers: true, expected: "is frozen"},
 		"a stuck API server":        {fault: freeze},
 		"a hang behind a stuck one": {fault: hang, other: freeze},
@@ -60,7 +59,8 @@ func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 		"a missing CRD":             {fault: blockHandler, other: func(i *informer) { i.health.fail(failure{reason: reasonNotServed}, long) }},
 		"a slow start":              {fault: blockHandler, other: func(i *informer) { i.isSynced.Store(false) }},
 	} {
-		check, informers := livenessOfTwo(t, each.status, each.delivers)
+		var informers [2]*informer
+		check, informers = livenessOfTwo(t, each.status, each.delivers)
 		each.fault(informers[0])
 		if each.other != nil {
 			each.other(informers[1])
@@ -68,7 +68,7 @@ func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 		if err := check.evaluate(time.Now()); err != nil {
 			t.Errorf("%s: it fails without proof: %v", name, err)
 		}
-		(&operator{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
+		(&tester{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
 		err := probeFor(t, check, func() {})
 		if (err != nil) != (each.expected != "") || (err != nil && !strings.Contains(err.Error(), each.expected)) {
 			t.Errorf("%s: %v", name, err)
@@ -97,9 +97,9 @@ func TestABlockedHandlerIsNoSymptomOfAStandby(t *testing.T) {
 func TestAFailedRequestOfTheProgramStartsTheProofOver(t *testing.T) {
 	for status, fails := range map[int]bool{http.StatusTooManyRequests: false, http.StatusGatewayTimeout: false, http.StatusConflict: true} {
 		check, informers := livenessOfTwo(t, 0, false)
-		check.cluster.controllers.Store("orders", hungGate(time.Hour))
+		check.findHungController = hungOrders
 		err := probeFor(t, check, func() {
-			check.cluster.noteResponse(httptest.NewRequest(http.MethodPut, "/", nil), &http.Response{StatusCode: status}, nil)
+			check.group.noteResponse(httptest.NewRequest(http.MethodPut, "/", nil), &http.Response{StatusCode: status}, nil)
 		})
 		if (err != nil) != fails {
 			t.Errorf("with responses of %d: %v", status, err)
@@ -120,7 +120,7 @@ func livenessOfTwo(t *testing.T, status int32, delivers bool) (*liveness, [2]*in
 			return pageOf("20", nil), nil
 		})
 		informers[index] = each
-		each.cluster = informers[0].cluster
+		each.group = informers[0].group
 		observeSource(each, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) {
 			events := watch.NewFakeWithChanSize(1, false)
 			if delivers {
@@ -137,20 +137,11 @@ func livenessOfTwo(t *testing.T, status int32, delivers bool) (*liveness, [2]*in
 		each.snapshot.Store(&snapshot{})
 		allInformers.add(each)
 	}
-	home := informers[0].cluster
+	home := informers[0].group
 	home.lifetime = context.Background()
 	home.timing.tick = time.Millisecond
 	home.timing.settle = patience
 	elected := make(chan struct{})
 	close(elected)
-	return &liveness{cluster: home, reconcileLimit: 10 * time.Minute, elected: elected}, informers
-}
-
-func TestAGateShowsItsLongestReconcileEvenAfterLoggingIt(t *testing.T) {
-	running := &runningReconciles{limit: time.Hour}
-	hung := &run{Context: context.Background()}
-	running.add(hung, 0)
-	if logged := len(running.takeStuck(2*time.Hour)) + len(running.takeStuck(3*time.Hour)); logged != 1 || running.longest(3*time.Hour) != 3*time.Hour {
-		t.Errorf("it's logged %d times, and the longest is %v", logged, running.longest(3*time.Hour))
-	}
+	return &liveness{group: home, findHungController: func() string { return "" }, elected: elected}, informers
 }

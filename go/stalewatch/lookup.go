@@ -46,7 +46,7 @@ type lookup struct {
 	lacking map[string]uint64
 }
 
-// lookups is an informer's queue, which its mutex guards.
+// lookups is a table's queue, which its mutex guards.
 type lookups struct {
 	due       []*ownWrite
 	isRunning bool
@@ -69,32 +69,32 @@ func (l *lookups) dropFinished() {
 }
 
 // requestLookups is for the writes that a read or a reconcile is waiting for. It ignores those of other informers.
-func (i *informer) requestLookups(writes []*ownWrite) {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	isLate := sync.OnceValue(func() bool { return i.lacksWriteSince(time.Now().Add(-i.cluster.limits.event)) })
+func (t *table) requestLookups(writes []*ownWrite) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	isLate := sync.OnceValue(func() bool { return t.lacksWriteSince(time.Now().Add(-t.tracker.limits.event)) })
 	for _, row := range writes {
-		if row.informer == i {
-			i.planLookup(row, row.lookup.readsBack && isLate())
+		if row.table == t {
+			t.planLookup(row, row.lookup.readsBack && isLate())
 		}
 	}
 }
 
 // planLookup gives the event a short time, unless the watch is known to be slower. The caller holds the mutex.
-func (i *informer) planLookup(row *ownWrite, isLate bool) {
+func (t *table) planLookup(row *ownWrite, isLate bool) {
 	isWanted := row.lookup.readsBack || (row.state() == writeUnknown && row.lookup.lacking == nil)
 	if !isWanted || row.state() >= writeShown || row.lookup.isRefused || !row.lookup.plannedAt.IsZero() {
 		return
 	}
-	delay := i.cluster.limits.event - time.Since(row.since)
+	delay := t.tracker.limits.event - time.Since(row.since)
 	if isLate {
 		delay = 0
 	}
-	i.lookUpAfter(row, delay)
+	t.lookUpAfter(row, delay)
 }
 
-func (i *informer) lacksWriteSince(since time.Time) bool {
-	for _, rows := range i.writes {
+func (t *table) lacksWriteSince(since time.Time) bool {
+	for _, rows := range t.writes {
 		if rows[0].isCertain && rows[0].since.Before(since) {
 			return true
 		}
@@ -103,40 +103,40 @@ func (i *informer) lacksWriteSince(since time.Time) bool {
 }
 
 // lookUpAfter needs the mutex.
-func (i *informer) lookUpAfter(row *ownWrite, delay time.Duration) {
+func (t *table) lookUpAfter(row *ownWrite, delay time.Duration) {
 	row.lookup.plannedAt = time.Now()
 	time.AfterFunc(delay, func() {
-		i.mu.Lock()
-		i.lookups.due = append(i.lookups.due, row)
-		isFirst := !i.lookups.isRunning
-		i.lookups.isRunning = true
-		i.mu.Unlock()
+		t.mu.Lock()
+		t.lookups.due = append(t.lookups.due, row)
+		isFirst := !t.lookups.isRunning
+		t.lookups.isRunning = true
+		t.mu.Unlock()
 		if isFirst {
-			i.runLookups()
+			t.runLookups()
 		}
 	})
 }
 
-func (i *informer) runLookups() {
+func (t *table) runLookups() {
 	for {
-		i.mu.Lock()
-		i.lookups.dropFinished()
-		if len(i.lookups.due) == 0 {
-			i.lookups.isRunning = false
-			i.mu.Unlock()
+		t.mu.Lock()
+		t.lookups.dropFinished()
+		if len(t.lookups.due) == 0 {
+			t.lookups.isRunning = false
+			t.mu.Unlock()
 			return
 		}
-		if pause := i.lookups.pause(time.Now()); pause > 0 {
-			i.mu.Unlock()
+		if pause := t.lookups.pause(time.Now()); pause > 0 {
+			t.mu.Unlock()
 			time.Sleep(pause)
 			continue
 		}
-		next := i.nextBatch()
-		i.mu.Unlock()
+		next := t.nextBatch()
+		t.mu.Unlock()
 		if next.readsBack {
-			i.readBack(next)
+			t.readBack(next)
 		} else {
-			i.verify(next)
+			t.verify(next)
 		}
 	}
 }
@@ -159,10 +159,10 @@ func (b batch) covers(key string) bool {
 }
 
 // nextBatch adds the writes of the same namespace to the first one that is due. The caller holds the mutex.
-func (i *informer) nextBatch() batch {
-	first := i.lookups.due[0]
+func (t *table) nextBatch() batch {
+	first := t.lookups.due[0]
 	namespace, name, _ := toolscache.SplitMetaNamespaceKey(first.key)
-	narrowed := *i.scope.Load()
+	narrowed := *t.informer.scope.Load()
 	if namespace != "" {
 		narrowed.namespace = namespace
 	}
@@ -172,63 +172,63 @@ func (i *informer) nextBatch() batch {
 		return isDue && row.lookup.readsBack == next.readsBack && row.state() < writeShown
 	}
 	keys := 0
-	for key, rows := range i.writes {
+	for key, rows := range t.writes {
 		if other, _, _ := toolscache.SplitMetaNamespaceKey(key); other == namespace && slices.ContainsFunc(rows, isWanted) {
 			next.rows, keys = append(next.rows, rows...), keys+1
 		}
 	}
-	if name != "" && keys <= max(1, min(maxByName, int(i.objects.Load())/objectsPerList)) {
-		next.rows, next.scope = slices.Clone(i.writes[first.key]), narrowed.with(nameField, name)
+	if name != "" && keys <= max(1, min(maxByName, int(t.informer.objects.Load())/objectsPerList)) {
+		next.rows, next.scope = slices.Clone(t.writes[first.key]), narrowed.with(nameField, name)
 	}
 	next.rows = slices.DeleteFunc(next.rows, func(row *ownWrite) bool { return !isWanted(row) })
 	return next
 }
 
 // listAll calls list for each page, which returns its metadata and the number of its objects.
-func (i *informer) listAll(
+func (t *table) listAll(
 	list func(context.Context, metav1.ListOptions) (metav1.ListMeta, int, error),
 ) (uint64, error) {
 	options := metav1.ListOptions{Limit: lookupPageSize}
 	for {
-		page, objects, err := list(i.cluster.ofManager().lifetime, options)
-		i.payForList(objects)
+		page, objects, err := list(t.informer.group.ofManager().lifetime, options)
+		t.payForList(objects)
 		if options.Continue = page.Continue; err != nil || page.Continue == "" {
 			return parseVersion(page.ResourceVersion), err
 		}
 	}
 }
 
-func (i *informer) payForList(objects int) {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if now := time.Now(); i.lookups.paidAt.Before(now) {
-		i.lookups.paidAt = now
+func (t *table) payForList(objects int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if now := time.Now(); t.lookups.paidAt.Before(now) {
+		t.lookups.paidAt = now
 	}
-	i.lookups.paidAt = i.lookups.paidAt.Add(time.Duration(1+objects/objectsPerList) * lookupGap)
+	t.lookups.paidAt = t.lookups.paidAt.Add(time.Duration(1+objects/objectsPerList) * lookupGap)
 }
 
 // finishBatch calls apply for each write under the mutex, and then checks whether they have arrived.
-func (i *informer) finishBatch(done batch, apply func(*ownWrite)) {
+func (t *table) finishBatch(done batch, apply func(*ownWrite)) {
 	callbacks := make([]func(), 0, len(done.rows))
-	i.mu.Lock()
+	t.mu.Lock()
 	for _, row := range done.rows {
 		row.lookup.plannedAt = time.Time{}
 	}
-	i.lookups.dropFinished()
+	t.lookups.dropFinished()
 	for _, row := range done.rows {
 		if row.state() < writeShown {
-			callbacks = append(callbacks, i.change(row, func() { apply(row) }))
+			callbacks = append(callbacks, t.change(row, func() { apply(row) }))
 		}
 	}
-	i.mu.Unlock()
+	t.mu.Unlock()
 	callAll(callbacks)
 	for _, row := range done.rows {
-		i.check(row.key, 0)
+		t.check(row.key, 0)
 	}
 }
 
 // hasWhatWasListed says whether the store has caught up with a lookup. The caller holds the mutex.
-func (i *informer) hasWhatWasListed(with *lookup, view cacheView) bool {
+func (t *table) hasWhatWasListed(with *lookup, view cacheView) bool {
 	if with.head == 0 || view.isBlocked {
 		return false
 	}
@@ -236,7 +236,7 @@ func (i *informer) hasWhatWasListed(with *lookup, view cacheView) bool {
 		return true
 	}
 	for key, version := range with.lacking {
-		if current := i.view(key, 0); current.isBlocked || !isAsListed(current.cached, version, with.head) {
+		if current := t.informer.view(key, 0); current.isBlocked || !isAsListed(current.cached, version, with.head) {
 			return false
 		}
 		delete(with.lacking, key)

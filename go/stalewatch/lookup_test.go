@@ -26,7 +26,7 @@ import (
 )
 
 // asking looks a write up at once, and never gives up.
-var asking = limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}
+var asking = testLimits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}
 
 // lookupLog counts the package's own lists, and can reject them.
 type lookupLog struct {
@@ -68,18 +68,13 @@ func (o *operator) expectHeld() {
 	o.Helper()
 	followed := o.informer()
 	o.eventually("a list has found a difference", func() bool {
-		followed.mu.Lock()
-		defer followed.mu.Unlock()
-		for _, rows := range followed.writes {
-			return len(rows[0].lookup.lacking) > 0
-		}
-		return false
+		return hasRow(followed, func(row *ownWrite) bool { return fieldAt(row, "lookup.lacking").Len() > 0 })
 	})
 }
 
 func TestAWriteThatReadsShowHoldsItsObjectOnlyBriefly(t *testing.T) {
 	inEachForm(t, func(t *testing.T, form form) {
-		o := start(t, setup{form: form, limits: limits{wait: time.Hour, hold: shortHold, check: time.Hour}})
+		o := start(t, setup{form: form, limits: testLimits{wait: time.Hour, hold: shortHold, check: time.Hour}})
 		o.hold()
 		o.write(o.createChild)
 		seen := make(chan string, 1)
@@ -170,9 +165,7 @@ func TestAReadShowsWhatAListHasFound(t *testing.T) {
 			}
 			o.release()
 			o.eventually("the table is empty", func() bool {
-				o.informer().mu.Lock()
-				defer o.informer().mu.Unlock()
-				return len(o.informer().writes) == 0
+				return !hasRow(o.informer(), func(*ownWrite) bool { return true })
 			})
 		})
 	}
@@ -182,7 +175,7 @@ func summaryOf(object client.Object, err error) string {
 	if err != nil {
 		return "nothing"
 	}
-	if isTerminating(object) {
+	if isBeingDeleted(object) {
 		return "terminating"
 	}
 	switch typed := object.(type) {
@@ -197,7 +190,7 @@ func summaryOf(object client.Object, err error) string {
 
 func TestAReadAsksForTheListItselfEvenIfTheCacheIsLate(t *testing.T) {
 	o, lookups := startAsking(t, existing(configMap("a"), configMap("b")))
-	o.informer().readDelay.noteMissing(time.Hour)
+	o.makeLate()
 	o.must(deleteAll(context.Background(), o))
 	if lookups.count.Load() != 0 {
 		t.Error("it lists although nothing is waiting")
@@ -233,31 +226,6 @@ func TestAWriteThatCannotBeReadBackWaitsForTheWatch(t *testing.T) {
 	o.release()
 	if o.expectWake(); lookups.count.Load() != 1 {
 		t.Error("lists:", lookups.count.Load())
-	}
-}
-
-func TestListsAreMergedAndPaced(t *testing.T) {
-	for _, each := range []struct{ cached, written, inBatch int }{{0, 1, 1}, {10, 2, 2}, {100, 2, 1}, {5000, 10, 1}, {5000, 11, 11}} {
-		idle := overlaidInformer()
-		idle.objects.Store(int64(each.cached))
-		idle.writes["other/a"] = []*ownWrite{{write: write{key: "other/a"}, lookup: lookup{readsBack: true}}}
-		for index := range each.written {
-			row := &ownWrite{write: write{key: fmt.Sprint("shop/", index)}, lookup: lookup{readsBack: true}}
-			idle.writes[row.key], idle.lookups.due = []*ownWrite{row}, []*ownWrite{row}
-		}
-		if next := idle.nextBatch(); len(next.rows) != each.inBatch || next.scope.fields.Empty() != (each.inBatch > 1) || next.scope.namespace != "shop" {
-			t.Errorf("%+v: a list of %+v is for %d writes", each, next.scope, len(next.rows))
-		}
-	}
-	idle, now := idleInformer(), time.Now()
-	for range lookupBurst - 1 {
-		idle.payForList(0)
-	}
-	if idle.lookups.pause(time.Now()) > 0 {
-		t.Error("a burst has to wait")
-	}
-	if idle.payForList(5000); idle.lookups.pause(now) < 5*time.Second {
-		t.Error("a large list costs no more than a small one")
 	}
 }
 
@@ -332,7 +300,7 @@ func TestAnUnknownOutcomeThatChangedNothingNeedsNoEvent(t *testing.T) {
 }
 
 func TestAnUnknownOutcomeHasALimit(t *testing.T) {
-	for status, limit := range map[int32]limits{
+	for status, limit := range map[int32]testLimits{
 		0:                    {wait: time.Second, doubt: time.Hour, check: 10 * time.Millisecond},
 		http.StatusForbidden: {wait: time.Hour, doubt: time.Second, check: 10 * time.Millisecond},
 	} {

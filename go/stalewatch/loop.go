@@ -14,7 +14,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 const (
@@ -99,7 +98,7 @@ func (l *writeLoops[request]) enqueued(req request, object metav1.Object) {
 // proceed is for a reconcile that a write to the type of written triggered, and that has written again.
 func (l *writeLoops[request]) proceed(ctx context.Context, req request, written *scope, now moment) {
 	if steps, isNew := l.step(req, now); isNew {
-		log.FromContext(ctx).Error(nil, "Object is in a write loop", "object", req,
+		loggerFrom(ctx).Error(nil, "Object is in a write loop", "object", req,
 			"written", resourceName(written.GroupVersionResource), "reconciles", steps,
 			"remedy", "write only when something other than a timestamp has changed, or filter the watch on generation")
 	}

@@ -6,15 +6,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
@@ -36,7 +37,7 @@ type Settings struct {
 	MaxWait time.Duration
 	// WaitForCache holds an object until the cache has its writes, even if cached reads already show them. Set it if a
 	// Reconciler reads an informer's store, or something that an event handler maintains. The package notices by itself
-	// if the program has its own NewInformer or its own type of cache, or uses [GateQueue].
+	// if the program has its own NewInformer or its own type of cache.
 	WaitForCache bool
 	// Exempt has an empty object of each type whose writes are not followed, in any version and form. They delay no
 	// reconcile, change no read, and are no evidence of a stale cache. Use it for a type whose cache drops events for a
@@ -57,77 +58,45 @@ type Settings struct {
 
 // NewManager is [NewManager] with these settings.
 func (s Settings) NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {
-	chosen, err := s.limits()
+	chosen, err := s.policy(options.Logger)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
-	return s.newManager(name, config, options, chosen)
+	return newManager(name, config, options, chosen)
 }
 
-func (s Settings) limits() (limits, error) {
-	if s.MaxWait < 0 {
-		return limits{}, fmt.Errorf("MaxWait is %v, but must not be negative", s.MaxWait)
+func (s Settings) policy(logger logr.Logger) (policy, error) {
+	if logger.GetSink() == nil {
+		logger = log.Log
 	}
-	wait := cmp.Or(s.MaxWait, defaultMaxWait)
-	return limits{
-		wait: wait, doubt: min(wait, maxDoubt), hold: min(wait, shortHold), event: eventWait, check: time.Second,
-	}, nil
+	waits, err := newLimits(s.MaxWait)
+	chosen := policy{
+		healing: newHealingPolicy(s.AuditEvery, !s.DisableWatchRenewal, logger),
+		writes:  writePolicy{limits: waits, delaysReads: !s.DisableReadWait, waitsForCache: s.WaitForCache},
+	}
+	for _, object := range s.Exempt {
+		chosen.exempt = append(chosen.exempt, object)
+	}
+	return chosen, err
 }
 
-const (
-	defaultMaxWait = 5 * time.Minute
-	maxDoubt       = 5 * time.Second
-	// A healthy watch is faster than shortHold, so most reconciles read a plain snapshot.
-	shortHold = 250 * time.Millisecond
-	// eventWait leaves time for a list within shortHold.
-	eventWait = 100 * time.Millisecond
-	// defaultSyncPeriod is that of controller-runtime.
-	defaultSyncPeriod = 10 * time.Hour
-)
-
-func (s Settings) policy(limits limits, logger logr.Logger) policy {
-	return policy{
-		limits: limits,
-		timing: defaultTiming,
-		renews: !s.DisableWatchRenewal,
-		exempt: map[schema.GroupKind]bool{},
-		logger: logger,
-
-		auditEvery:     max(0, cmp.Or(s.AuditEvery, defaultAuditEvery)),
-		delaysReads:    !s.DisableReadWait,
-		waitsForCache:  s.WaitForCache,
-		firstListLimit: defaultFirstListLimit,
-	}
-}
-
-func (s Settings) newManager(
-	name string, config *rest.Config, options manager.Options, limits limits,
-) (manager.Manager, error) {
-	chosen := s.policy(limits, options.Logger)
-	if chosen.logger.GetSink() == nil {
-		chosen.logger = log.Log
-	}
+func newManager(name string, config *rest.Config, options manager.Options, with policy) (manager.Manager, error) {
 	options.Cache.Scheme = cmp.Or(options.Cache.Scheme, options.Scheme)
-	cluster, config, err := cover(name, config, &options.Cache, chosen)
+	cluster, config, err := cover(name, config, &options.Cache, with, nil)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
-	if err := cluster.noteExempt(s.Exempt); err != nil {
-		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
-	}
-	cluster.lifetime, cluster.end = context.WithCancel(context.Background())
-	cluster.noteDisabled(options.Client.Cache)
-	options.NewCache = cluster.wrapNewCache(options.NewCache)
+	noteDisabled(cluster, options.Client.Cache)
+	options.NewCache = wrapNewCache(cluster, options.NewCache)
 	registerMetrics()
 	exportProgram(name)
 
-	options.Cache.HTTPClient = cluster.wrapClient(options.Cache.HTTPClient)
 	options.Client.HTTPClient = cluster.wrapClient(options.Client.HTTPClient)
 	baseContext := options.BaseContext
 	if baseContext == nil {
 		baseContext = context.Background
 	}
-	options.BaseContext = func() context.Context { return context.WithValue(baseContext(), clusterKey{}, cluster) }
+	options.BaseContext = func() context.Context { return cluster.intoContext(baseContext()) }
 	created, err := manager.New(config, options)
 	if err != nil {
 		return nil, err
@@ -138,7 +107,7 @@ func (s Settings) newManager(
 	if options.LeaderElection {
 		cluster.election = &election{}
 		noteWin := func(context.Context) error {
-			cluster.election.win(cluster)
+			cluster.election.win(cluster.group)
 			return nil
 		}
 		if err := created.Add(manager.RunnableFunc(noteWin)); err != nil {
@@ -171,10 +140,5 @@ func clusterOf(mgr manager.Manager) *cluster {
 	return nil
 }
 
-type clusterKey struct{}
-
-// clusterFrom returns nil unless the context comes from a manager of NewManager.
-func clusterFrom(ctx context.Context) *cluster {
-	found, _ := ctx.Value(clusterKey{}).(*cluster)
-	return found
-}
+// registerMetrics is not an init function, so that a program can register a metric of the same name first, and keep it.
+var registerMetrics = sync.OnceFunc(func() { registerMetricsWith(metrics.Registry, log.Log) })

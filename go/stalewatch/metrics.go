@@ -4,16 +4,11 @@ package stalewatch
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
 // The dashboards and alert rules of Stalewatch rely on these names, labels and buckets.
@@ -102,6 +97,18 @@ var (
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
 		"Always 1. Carries the cache's namespace and selectors. An empty label means all.",
 		[]string{"name", "group", "version", "resource", "cache_namespace", "label_selector", "field_selector"}, nil)
+
+	watchRenewals = counter("stalewatch_watch_renewals_total",
+		"Total quiet watches that were replaced, by whether the new watch delivered changes that the old one had missed.",
+		"group", "version", "resource", "result")
+	watchRestarts = counter("stalewatch_watch_restarts_total", "Total watch restarts by reason.",
+		"group", "version", "resource", "reason", "purpose")
+	listFailures = counter("stalewatch_list_failures_total", "Total failed list requests by reason.",
+		"group", "version", "resource", "reason", "purpose")
+	relists = counter("stalewatch_relists_total", "Total relists by reason.", "group", "version", "resource", "reason")
+
+	missedEvents = counter("stalewatch_missed_watch_events_total",
+		"Total changes that the watch missed and a relist found.", "group", "version", "resource", "change")
 )
 
 // The values of the label "write".
@@ -122,9 +129,6 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets}, labels)
 }
 
-// registerMetrics is not an init function, so that a program can register a metric of the same name first, and keep it.
-var registerMetrics = sync.OnceFunc(func() { registerMetricsWith(metrics.Registry, log.Log) })
-
 // collectors has only pointers, so that they can be compared.
 var collectors = []prometheus.Collector{
 	skips, waitSeconds, timeouts, readWaits, correctedReads, unattributedWrites, reconciles, conflicts,
@@ -132,19 +136,16 @@ var collectors = []prometheus.Collector{
 	requeues, requeueInterval, requeueDelay, requeueLateness,
 	workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
 	watchRenewals, watchRestarts, listFailures, relists, missedEvents,
-	&collector{[]*prometheus.Desc{longestWait}, collectWaits},
-	&collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
-	&collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
-	&collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
-	&collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
-	&collector{[]*prometheus.Desc{verifiedAt, unverified}, collectAudits},
-	&collector{[]*prometheus.Desc{cacheObjects}, collectObjects},
-	&resyncCollector,
+}
+
+// addCollector is for a package whose gauges are computed at each scrape. Call it from an init function.
+func addCollector(collect func(chan<- prometheus.Metric), descriptions ...*prometheus.Desc) {
+	collectors = append(collectors, &collector{descriptions, collect})
 }
 
 // registerMetricsWith may be called more than once for a registerer.
 func registerMetricsWith(registerer prometheus.Registerer, logger logr.Logger) {
-	packageInfo.WithLabelValues(Version).Set(1)
+	packageInfo.WithLabelValues(release).Set(1)
 	for _, each := range collectors {
 		var earlier prometheus.AlreadyRegisteredError
 		if err := registerer.Register(each); err != nil && (!errors.As(err, &earlier) || earlier.ExistingCollector != each) {
@@ -177,149 +178,4 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 
 func gaugeValue(description *prometheus.Desc, value float64, labels ...string) prometheus.Metric {
 	return prometheus.MustNewConstMetric(description, prometheus.GaugeValue, value, labels...)
-}
-
-type waitKey struct {
-	controller string
-	resource   schema.GroupResource
-}
-
-// longestWaits maps a waitKey to the waiter that is the last running gate with that name.
-var longestWaits sync.Map
-
-type waiter interface {
-	longestWait(schema.GroupResource) time.Duration
-}
-
-// createGateCounters lets the counters of each controller start at 0 for the informer's type, because a rate misses the
-// first increase of a new series.
-func (i *informer) createGateCounters() {
-	cached := i.scope.Load()
-	if cached == nil || i.isExempt {
-		return
-	}
-	if cached.GroupResource() != leases {
-		unattributedWrites.WithLabelValues("", cached.Group, cached.Resource)
-	}
-	for key := range i.cluster.ofManager().controllers.Range {
-		controller := key.(string)
-		skips.WithLabelValues(controller, cached.Group, cached.Resource)
-		timeouts.WithLabelValues(controller, cached.Group, cached.Resource, writeMissing)
-		timeouts.WithLabelValues(controller, cached.Group, cached.Resource, writeInDoubt)
-		unattributedWrites.WithLabelValues(controller, cached.Group, cached.Resource)
-	}
-}
-
-// createWaitSeries is for the first write of a type. A histogram for each type that is only read would be a waste.
-func createWaitSeries(controller string, resource schema.GroupResource, gate waiter) {
-	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
-	longestWaits.Store(waitKey{controller, resource}, gate)
-}
-
-func collectWaits(out chan<- prometheus.Metric) {
-	for key, gate := range longestWaits.Range {
-		of := key.(waitKey)
-		seconds := gate.(waiter).longestWait(of.resource).Seconds()
-		out <- gaugeValue(longestWait, seconds, of.controller, of.resource.Group, of.resource.Resource)
-	}
-}
-
-// runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in
-// several namespaces, or also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
-func runningCaches(yield func(*informer, []string) bool) {
-	taken := map[[4]string]bool{}
-	for _, each := range allInformers.list() {
-		scope := each.scope.Load()
-		// A stopped informer would look like a dead watch until its next poll.
-		if scope == nil || each.relay.isHidden() || each.lookUnlessIdle().isStopped {
-			continue
-		}
-		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}
-		for number := 2; taken[labels]; number++ {
-			labels[0] = fmt.Sprintf("%s-%d", each.cluster.name, number)
-		}
-		taken[labels] = true
-		if !yield(each, labels[:]) {
-			return
-		}
-	}
-}
-
-func collectLag(out chan<- prometheus.Metric) {
-	for each, labels := range runningCaches {
-		if lag := each.lag(time.Now()); lag.hasWrites {
-			out <- gaugeValue(missingSeconds, lag.missing.Seconds(), labels...)
-			out <- gaugeValue(lateSeconds, lag.late.Seconds(), labels...)
-		}
-	}
-}
-
-func collectStates(out chan<- prometheus.Metric) {
-	running := map[[4]string]bool{}
-	for each, labels := range runningCaches {
-		running[[4]string(labels)] = true
-		state, reason := each.evidence(time.Now()).decide()
-		collectState(out, labels, state, reason)
-	}
-	for _, labels := range awaitedTypes.overdue(time.Now()) {
-		if !running[labels] {
-			running[labels] = true
-			collectState(out, labels[:], stateNeverSynced, reasonNotServed)
-		}
-	}
-}
-
-func collectState(out chan<- prometheus.Metric, labels []string, current, reason string) {
-	if current != stateOK {
-		out <- gaugeValue(staleInfo, 1, append(labels, current, reason)...)
-	}
-	for _, state := range cacheStates {
-		out <- gaugeValue(cacheState, oneIf(state == current), append(labels, state)...)
-	}
-}
-
-func oneIf(isTrue bool) float64 {
-	if isTrue {
-		return 1
-	}
-	return 0
-}
-
-func collectAudits(out chan<- prometheus.Metric) {
-	for each, labels := range runningCaches {
-		if at := each.audit.verifiedAt.Load(); at != nil {
-			out <- gaugeValue(verifiedAt, float64(at.UnixMilli())/1000, labels...)
-		}
-		if each.audit.every() > 0 {
-			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load() || each.isUnordered.Load()), labels...)
-		}
-	}
-}
-
-func collectObjects(out chan<- prometheus.Metric) {
-	for each, labels := range runningCaches {
-		out <- gaugeValue(cacheObjects, float64(each.objects.Load()), labels...)
-	}
-}
-
-func collectVersions(out chan<- prometheus.Metric) {
-	for each, labels := range runningCaches {
-		// The sidecar would compare the version with those of the manager's cluster.
-		if each.cluster.isRemote() {
-			continue
-		}
-		// runningCaches has just looked.
-		seen := each.snapshot.Load()
-		version := seen.stored
-		if version == "" && each.hasSynced() {
-			version = seen.watched
-		}
-		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.
-		if number := parseVersion(version); number > 0 || version == "" {
-			out <- gaugeValue(cacheVersion, float64(number%1e15), labels...)
-		}
-		scope := each.scope.Load()
-		labels = append(labels, scope.namespace, scope.labels.String(), scope.fields.String())
-		out <- gaugeValue(scopeInfo, 1, labels...)
-	}
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"reflect"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
@@ -35,11 +33,12 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
 	})
-	(&origins{controller: o.name}).count(blamedEvent{scope: o.informer().scope.Load()}, time.Second)
-	o.informer().progress.noteRewound()
-	o.informer().audit.verifiedAt.Store(&time.Time{})
-	o.informer().countRead(nil, readCaughtUp)
-	o.informer().countCorrection(context.Background())
+	changeReconciles.WithLabelValues("", "", "", "")
+	changeSeconds.WithLabelValues("", "", "", "")
+	noteRewound(o.informer())
+	verifiedAtOf(o.informer()).Store(&time.Time{})
+	readWaits.WithLabelValues("", "", "", "")
+	correctedReads.WithLabelValues("", "", "")
 	text, err := os.ReadFile("testdata/library-metrics.json")
 	o.must(err)
 	var expected map[string]family
@@ -110,10 +109,8 @@ func TestTheFirstManagerNamesTheProgram(t *testing.T) {
 	start(t, setup{})
 	second := start(t, setup{})
 	second.expectMetric(-1, "stalewatch_program_info")
-	series := make(chan prometheus.Metric, 1000)
-	programInfo.Collect(series)
-	if len(series) != 1 {
-		t.Fatalf("the program has %d names", len(series))
+	if names := sumOf(t, "stalewatch_program_info"); names != 1 {
+		t.Fatalf("the program has %v names", names)
 	}
 }
 
@@ -142,51 +139,7 @@ func TestOnlyPassingConflictsAreCounted(t *testing.T) {
 		}
 		o.expectMetric(step.expected, "stalewatch_reconcile_conflicts_total")
 	}
-	o.expectMetric(17, "stalewatch_reconciles_total", outcomeError)
-}
-
-func TestLatenessHoldsOnlyAPattern(t *testing.T) {
-	const late = 45 * time.Second
-	now := time.Unix(1e9, 0)
-	for name, each := range map[string]struct {
-		delays   []time.Duration
-		after    time.Duration
-		expected time.Duration
-	}{
-		"one late write":            {[]time.Duration{late}, 0, 0},
-		"two late writes":           {[]time.Duration{late, late}, lagHolds, late},
-		"two writes at the budget":  {[]time.Duration{lagBudget, lagBudget}, 0, 0},
-		"a write in time after two": {[]time.Duration{late, late, time.Second}, 0, 0},
-		"two late writes long ago":  {[]time.Duration{late, late}, lagHolds + time.Second, 0},
-	} {
-		var measured lateness
-		for _, delay := range each.delays {
-			measured.arrived(delay, now)
-			measured.caughtUp()
-		}
-		if actual := measured.held(now.Add(each.after)); actual != each.expected {
-			t.Errorf("%s: %v, expected %v", name, actual, each.expected)
-		}
-	}
-}
-
-func TestTargets(t *testing.T) {
-	for path, expected := range map[string]string{
-		"/api/v1/namespaces/a":                        "namespaces.v1 a ",
-		"/api/v1/namespaces/a/finalize":               "namespaces.v1 a finalize",
-		"/api/v1/namespaces/a/pods/status/status":     "pods.v1 a/status status",
-		"/apis/batch/v1/namespaces/namespaces/jobs/b": "jobs.v1.batch namespaces/b ",
-		"/apis/batch/v1":                              "",
-		"/version":                                    "",
-	} {
-		actual := ""
-		if parsed, ok := parseTarget(path); ok {
-			actual = resourceName(parsed.GroupVersionResource) + " " + parsed.key() + " " + parsed.subresource
-		}
-		if actual != expected {
-			t.Errorf("%s: %q, expected %q", path, actual, expected)
-		}
-	}
+	o.expectMetric(17, "stalewatch_reconciles_total", "error")
 }
 
 func TestCountersStartAtZeroBeforeAnyWrite(t *testing.T) {
@@ -204,7 +157,7 @@ func TestThePeriodIsThatOfTheReconciledType(t *testing.T) {
 	}
 	period := time.Minute
 	field.Set(reflect.ValueOf(&period))
-	for name, expected := range map[string]float64{"map": 60, "secret": 10 * hour} {
+	for name, expected := range map[string]float64{"map": 60, "secret": 10 * 3600} {
 		o := start(t, setup{
 			existing: []client.Object{configMap("map"), secret("secret")},
 			cached:   []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}},
@@ -217,13 +170,7 @@ func TestThePeriodIsThatOfTheReconciledType(t *testing.T) {
 	}
 }
 
-func TestAServerKeepsItsWholePrefix(t *testing.T) {
-	const asked = "/api/v1/namespaces/apis/pods"
-	for _, prefix := range []string{"", "/clusters/a", "/apis/fleet.example.com/v1/clusters/a/proxy"} {
-		for _, sent := range []string{asked, "/api/v1/namespaces/other/pods"} {
-			if actual := serverOf(&url.URL{Host: "host", Path: prefix + sent}, asked); actual != "host"+prefix {
-				t.Errorf("%s gives %s", prefix+sent, actual)
-			}
-		}
-	}
+func noteRewound(of *informer) {
+	defer lockOf(&of.progress)()
+	*pointerAt[bool](&of.progress, "isRewound") = true
 }

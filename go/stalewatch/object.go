@@ -50,7 +50,7 @@ func (o *object) startWaits(ctx context.Context, identity []attribute.KeyValue) 
 			o.waits = map[schema.GroupResource]wait{}
 		}
 		if _, isWaiting := o.waits[resource]; !isWaiting {
-			o.waits[resource] = wait{since: time.Now(), span: startWaitSpan(ctx, scope, missing, identity)}
+			o.waits[resource] = wait{since: time.Now(), span: missing.startWaitSpan(ctx, identity)}
 		}
 	}
 	setStale(ctx, scopes)

@@ -20,7 +20,8 @@ import (
 
 // delivery is a change that an event handler is processing.
 type delivery struct {
-	handler *timedHandler
+	// handler identifies the call.
+	handler any
 	scope   *scope
 	object  metav1.Object
 	// keepsSpec is true for an update that leaves the generation as it was.
@@ -36,31 +37,30 @@ type deliveries struct {
 	current []delivery
 }
 
-// deliver notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
-func (t *timedHandler) deliver(old, item any, isListed bool) *deliveries {
+// begin notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
+func (d *deliveries) begin(handler any, from *scope, old, item any, isListed bool) *deliveries {
 	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
 	}
 	object, isObject := item.(metav1.Object)
-	if !isObject || t.informer == nil {
+	if !isObject {
 		return nil
 	}
-	started := delivery{handler: t, scope: t.informer.scope.Load(), object: object, isListed: isListed}
+	started := delivery{handler: handler, scope: from, object: object, isListed: isListed}
 	if before, isUpdate := old.(metav1.Object); isUpdate {
 		if before.GetResourceVersion() == object.GetResourceVersion() {
 			return nil
 		}
 		started.keepsSpec = object.GetGeneration() != 0 && object.GetGeneration() == before.GetGeneration()
 	}
-	all := &t.informer.cluster.root().deliveries
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	all.current = append(all.current, started)
-	all.count.Add(1)
-	return all
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.current = append(d.current, started)
+	d.count.Add(1)
+	return d
 }
 
-func (d *deliveries) end(of *timedHandler) {
+func (d *deliveries) end(of any) {
 	if d == nil {
 		return
 	}
@@ -142,18 +142,16 @@ type origins struct {
 	series         map[originKey]originSeries
 }
 
-// wrote is for the writes of a reconcile that have changed something.
-func (o *origins) wrote(writes []write) {
+// wrote is for a reconcile's write that has changed something.
+func (o *origins) wrote(version uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.written == nil || len(o.written) >= rememberedWrites {
 		o.writtenEarlier = o.written
 		o.written = make(map[uint64]struct{}, len(o.writtenEarlier))
 	}
-	for _, each := range writes {
-		if each.version != 0 {
-			o.written[each.version] = struct{}{}
-		}
+	if version != 0 {
+		o.written[version] = struct{}{}
 	}
 }
 

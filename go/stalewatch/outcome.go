@@ -10,7 +10,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 // The values of the label "result" of stalewatch_reconciles_total.
@@ -22,9 +21,9 @@ const (
 	outcomeTerminalError = "terminal_error"
 )
 
-func outcomeOf(err error, hasChanged bool) string {
+func outcomeOf(err error, isTerminal, hasChanged bool) string {
 	switch {
-	case err != nil && errors.Is(err, reconcile.TerminalError(nil)):
+	case isTerminal:
 		return outcomeTerminalError
 	case err != nil:
 		return outcomeError

@@ -22,8 +22,6 @@ const (
 	// goneHolds is how long a deleted object stays hidden after it has left the store, unless an event has proved that to
 	// be final. With a selector, it may only have stopped matching, and come back once more before its deletion arrives.
 	goneHolds = 2 * time.Minute
-	// doubtHolds stands in for an audit where none can settle a doubt.
-	doubtHolds = defaultAuditEvery
 )
 
 // overlay has the results of the process's writes that one informer's store may still lack.
@@ -151,8 +149,8 @@ func (o *overlay) highestVersion() (highest uint64) {
 }
 
 // settleOverlay ends the key's entry once reads no longer need it.
-func (i *informer) settleOverlay(key string, view cacheView, now moment) {
-	o := &i.overlay
+func (t *table) settleOverlay(key string, view cacheView, now moment) {
+	o := &t.overlay
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	e, exists := o.entries[key]
@@ -176,7 +174,7 @@ func (i *informer) settleOverlay(key string, view cacheView, now moment) {
 	default:
 		e.absentAt = 0
 	}
-	if i.isDead() || (e.doubtedAt != 0 && i.audit.settles(e.doubtedAt, now)) {
+	if t.informer.isDead() || (e.doubtedAt != 0 && t.informer.audit.settles(e.doubtedAt, now)) {
 		o.drop(key)
 		return
 	}

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,10 +22,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/kubernetes/scheme"
-	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 var storyNames = []string{"a", "b", "c"}
@@ -36,8 +31,7 @@ var storyNames = []string{"a", "b", "c"}
 type story struct {
 	*testing.T
 	random      *rand.Rand
-	followed    *informer
-	reader      *coveredCache
+	followed    *table
 	losesEvents bool
 
 	// states has the API server's objects at each version.
@@ -69,72 +63,11 @@ type gatedWrite struct {
 	isNameless bool
 }
 
-// storeReader stands in for controller-runtime's cache.
-type storeReader struct {
-	cache.Cache
-	store toolscache.Store
-}
-
-func (r storeReader) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	item, exists, _ := r.store.GetByKey(key.Name)
-	if !exists {
-		return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
-	}
-	item.(*corev1.ConfigMap).DeepCopyInto(into.(*corev1.ConfigMap))
-	return nil
-}
-
-func (r storeReader) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
-	list := into.(*corev1.ConfigMapList)
-	for _, item := range r.store.List() {
-		list.Items = append(list.Items, *item.(*corev1.ConfigMap).DeepCopy())
-	}
-	return nil
-}
-
-// overlaidInformer has listed at version 1, and never runs.
-func overlaidInformer() *informer {
-	registerMetrics()
-	idle := idleInformer()
-	idle.cluster.scheme = scheme.Scheme
-	idle.cluster.decoder = func() runtime.Decoder { return scheme.Codecs.UniversalDeserializer() }
-	idle.cluster.seesReads.Store(true)
-	idle.cachedType = idle.cluster.typeOf(&corev1.ConfigMap{})
-	idle.objectType = reflect.TypeFor[*corev1.ConfigMap]()
-	idle.isOverlaid = true
-	idle.cluster.lifetime = context.Background()
-	idle.overlay.endList("1")
-	return idle
-}
-
-// send begins a write. Its result takes the response, and says whether reads show it.
-func (i *informer) send(method, name string) func(response runtime.Object) bool {
-	answer := i.sendTo(method, target{name: name})
-	return func(response runtime.Object) bool {
-		rows := answer(response)
-		return len(rows) == 0 || rows[0].state() >= writeShown
-	}
-}
-
-// sendTo is like send, but its result takes nil for a lost response, and returns the rows of the table.
-func (i *informer) sendTo(method string, written target) func(response runtime.Object) []*ownWrite {
-	sent := i.beginWrite(written)
-	inFlight := sent.flight
-	return func(response runtime.Object) []*ownWrite {
-		defer i.overlay.endFlight(inFlight)
-		if response == nil {
-			return sent.answer(unknownWrite(written))
-		}
-		body, _ := json.Marshal(response)
-		return sent.answer(parseWrites(method, written, &metav1.DeleteOptions{}, body))
-	}
-}
-
 func (s *story) head() int { return len(s.states) - 1 }
 
 // selected returns what a current cache would hold at the version.
 func (s *story) selected(version int, name string) *corev1.ConfigMap {
-	if object := s.states[version][name]; object != nil && s.followed.scope.Load().matches(object) == certainMatch {
+	if object := s.states[version][name]; object != nil && s.followed.informer.scope.Load().matches(object) == certainMatch {
 		return object
 	}
 	return nil
@@ -155,7 +88,7 @@ func (s *story) change(name string, method string) runtime.Object {
 	switch {
 	case method == http.MethodPost:
 		object = configMap(name, "gold")
-		object.TypeMeta = onlyMetadata().TypeMeta
+		object.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}
 		object.UID = types.UID(fmt.Sprint("uid-", len(s.states)))
 		fallthrough
 	case method == http.MethodPut && s.random.IntN(5) > 0:
@@ -295,7 +228,7 @@ func (s *story) list(of *scope) (version string, items []*corev1.ConfigMap) {
 }
 
 func (s *story) serveLookups() {
-	s.followed.cluster.listVersions = func(_ context.Context, of *scope, _ metav1.ListOptions) (versionList, error) {
+	s.followed.informer.group.listVersions = func(_ context.Context, of *scope, _ metav1.ListOptions) (versionList, error) {
 		version, items := s.list(of)
 		list := versionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, objects: map[string]uint64{}}
 		for _, item := range items {
@@ -303,7 +236,7 @@ func (s *story) serveLookups() {
 		}
 		return list, nil
 	}
-	s.followed.cluster.listObjects = func(_ context.Context, of *scope, _ metav1.ListOptions, _ bool) (list objectList, err error) {
+	s.followed.informer.group.listObjects = func(_ context.Context, of *scope, _ metav1.ListOptions, _ bool) (list objectList, err error) {
 		version, items := s.list(of)
 		body, _ := json.Marshal(items)
 		list.Metadata.ResourceVersion = version
@@ -321,7 +254,7 @@ func (s *story) openGate() {
 		for _, name := range each.names {
 			// If the request named no object, one that has come and gone unseen may still pass through the cache.
 			mayPass := each.isNameless && s.describeShown(name) == "nothing" && slices.ContainsFunc(s.states[each.version:], func(state map[string]*corev1.ConfigMap) bool {
-				return state[name] == nil || s.followed.scope.Load().matches(state[name]) == noMatch
+				return state[name] == nil || s.followed.informer.scope.Load().matches(state[name]) == noMatch
 			})
 			if !mayPass {
 				s.floors[name] = max(s.floors[name], each.version)
@@ -331,9 +264,30 @@ func (s *story) openGate() {
 	})
 }
 
+// get and listCached read as controller-runtime's cache would.
+func (s *story) get(name string, into *corev1.ConfigMap) error {
+	return s.followed.tracker.get(context.Background(), types.NamespacedName{Name: name}, into, func(object apiObject) error {
+		item, exists, _ := s.followed.stored().GetByKey(name)
+		if !exists {
+			return apierrors.NewNotFound(schema.GroupResource{}, name)
+		}
+		item.(*corev1.ConfigMap).DeepCopyInto(object.(*corev1.ConfigMap))
+		return nil
+	})
+}
+
+func (s *story) listCached(into *corev1.ConfigMapList) error {
+	return s.followed.tracker.list(context.Background(), into, func() listOptions { return listOptions{} }, func(int) error {
+		for _, item := range s.followed.stored().List() {
+			into.Items = append(into.Items, *item.(*corev1.ConfigMap).DeepCopy())
+		}
+		return nil
+	})
+}
+
 func (s *story) describeShown(name string) string {
 	object := &corev1.ConfigMap{}
-	if s.reader.Get(context.Background(), client.ObjectKey{Name: name}, object) != nil {
+	if s.get(name, object) != nil {
 		return "nothing"
 	}
 	return describe(object)
@@ -361,10 +315,10 @@ func (s *story) watch() {
 			kind, object = watch.Deleted, before.DeepCopy()
 			object.ResourceVersion = strconv.Itoa(version)
 		}
-		s.followed.overlay.noteEvent(kind, object, s.followed.scope.Load(), false)
+		s.followed.overlay.noteEvent(kind, object, s.followed.informer.scope.Load(), false)
 		s.queued = append(s.queued, func() { s.store(name, version, after, object) })
 	}
-	s.queued = append(s.queued, func() { s.followed.backlog.stored = uint64(version) })
+	s.queued = append(s.queued, func() { s.followed.stored().version = version })
 }
 
 // store puts the object into the store, or removes the last one if that is nil.
@@ -373,10 +327,10 @@ func (s *story) store(name string, version int, object, last *corev1.ConfigMap) 
 	// A handler may start a reconcile at once, and no further event would make up for an older read.
 	s.floors[name] = max(s.floors[name], version)
 	if object != nil {
-		s.followed.put(s.T, object)
-		s.unhandled = append(s.unhandled, func() { s.followed.onUpdate(nil, object) })
-	} else if err := s.followed.shared.GetStore().Delete(last); err == nil {
-		s.unhandled = append(s.unhandled, func() { s.followed.onRemoval(last) })
+		s.followed.put(object)
+		s.unhandled = append(s.unhandled, func() { s.followed.noteStored(object) })
+	} else if err := s.followed.stored().Delete(last); err == nil {
+		s.unhandled = append(s.unhandled, func() { s.followed.informer.noteRemoval(last) })
 	}
 }
 
@@ -392,12 +346,12 @@ func (s *story) relist() {
 			page.Items = append(page.Items, *object)
 		}
 		s.queued = append(s.queued, func() {
-			if last, _ := s.followed.get(name).(*corev1.ConfigMap); object != nil || last != nil {
+			if last, _ := s.followed.informer.get(name).(*corev1.ConfigMap); object != nil || last != nil {
 				s.store(name, version, object, last)
 			}
 		})
 	}
-	s.queued = append(s.queued, func() { s.followed.backlog.stored = uint64(version) })
+	s.queued = append(s.queued, func() { s.followed.stored().version = version })
 	s.followed.overlay.beginList(metav1.ListOptions{ResourceVersion: "1"}, currentMoment())
 	s.followed.overlay.notePage(page)
 }
@@ -412,7 +366,7 @@ func (s *story) poll() {
 func (s *story) read() {
 	s.openGate()
 	list := &corev1.ConfigMapList{}
-	if err := s.reader.List(context.Background(), list); err != nil {
+	if err := s.listCached(list); err != nil {
 		s.Fatal(err)
 	}
 	for _, name := range storyNames {
@@ -465,21 +419,16 @@ func runOne(steps *[]func(), index int) {
 }
 
 func playStory(t *testing.T, seed uint64) {
-	followed := overlaidInformer()
+	followed := overlaidTable()
 	if seed%2 == 0 {
-		followed.scope.Load().labels = labels.Everything()
+		followed.informer.scope.Load().labels = labels.Everything()
 	}
-	followed.storeLock.isHarmless.Store(true)
 	// The story sends the lookups itself.
-	followed.cluster.limits.event, followed.cluster.limits.doubt = time.Hour, time.Hour
-	// Scrapes must leave it alone.
-	followed.poller.isIdle.Store(true)
-	followed.snapshot.Store(&snapshot{isStopped: true})
-	allInformers.add(followed)
-	defer allInformers.remove(followed)
+	followed.tracker.limits.event, followed.tracker.limits.doubt = time.Hour, time.Hour
+	allInformers.add(followed.informer)
+	defer allInformers.remove(followed.informer)
 	s := &story{
 		T: t, random: rand.New(rand.NewPCG(seed, 0)), followed: followed, losesEvents: seed%4 > 1, watched: 1,
-		reader: &coveredCache{Cache: storeReader{store: followed.shared.GetStore()}, cluster: followed.cluster},
 		states: []map[string]*corev1.ConfigMap{{}, {}}, floors: map[string]int{}, steps: []string{fmt.Sprint("seed ", seed)},
 	}
 	actions := []func(){

@@ -5,22 +5,21 @@ package stalewatch
 import (
 	"context"
 	"reflect"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // Both reads take their entries first, and read the cache afterward. The other way around, an event that arrived in
 // between would be in neither. The cache is always asked, so that a read blocks and fails as it usually does.
 
-// getOverlaid takes the informers of the object's type.
-func (c *coveredCache) getOverlaid(
-	ctx context.Context, from []*informer, key client.ObjectKey, into client.Object, options []client.GetOption,
+// getOverlaid takes the tables of the object's type.
+func getOverlaid(
+	ctx context.Context, from []*table, key types.NamespacedName, into apiObject, get func(apiObject) error,
 ) error {
 	for _, each := range from {
 		found, exists := each.overlay.lookUp(key.String())
@@ -34,7 +33,7 @@ func (c *coveredCache) getOverlaid(
 		// The caller's object must stay as it is if the result is NotFound.
 		stored := each.newObject()
 		stored.GetObjectKind().SetGroupVersionKind(each.cachedType.GroupVersionKind)
-		if err := c.Cache.Get(ctx, key, stored, options...); apierrors.IsNotFound(err) {
+		if err := get(stored); apierrors.IsNotFound(err) {
 			stored = nil
 		} else if err != nil {
 			return err
@@ -54,12 +53,12 @@ func (c *coveredCache) getOverlaid(
 		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(stored).Elem())
 		return nil
 	}
-	return c.Cache.Get(ctx, key, into, options...)
+	return get(into)
 }
 
-// listOverlaid takes one informer for each namespace of the cache.
-func (c *coveredCache) listOverlaid(
-	ctx context.Context, from []*informer, read cachedRead, into client.ObjectList, options []client.ListOption,
+// listOverlaid takes one table for each namespace of the cache.
+func listOverlaid(
+	ctx context.Context, from []*table, read cachedRead, into runtime.Object, list func(limit int) error,
 ) error {
 	entries := make([]map[string]entry, len(from))
 	count := 0
@@ -67,12 +66,12 @@ func (c *coveredCache) listOverlaid(
 		entries[index] = each.overlay.snapshot()
 		count += len(entries[index])
 	}
-	limit := int(read.options.Limit)
+	limit, raised := read.options.limit, 0
 	if limit > 0 {
 		// Each entry may take an object out of the result.
-		options = append(slices.Clip(options), client.Limit(limit+count))
+		raised = limit + count
 	}
-	if err := c.Cache.List(ctx, into, options...); err != nil || count == 0 {
+	if err := list(raised); err != nil || count == 0 {
 		return err
 	}
 	items, err := meta.ExtractList(into)
@@ -98,7 +97,7 @@ func (c *coveredCache) listOverlaid(
 }
 
 // correct applies the entries to the result of a List, and uses them up.
-func (i *informer) correct(
+func (t *table) correct(
 	items []runtime.Object, entries map[string]entry, read cachedRead,
 ) (corrected []runtime.Object, isChanged bool) {
 	corrected = items[:0]
@@ -112,27 +111,27 @@ func (i *informer) correct(
 			continue
 		}
 		isChanged = true
-		if shown, isShown := found.resolve(listed).(*candidate); isShown && read.selects(i, shown) != noMatch {
-			corrected = append(corrected, i.copyOf(shown))
+		if shown, isShown := found.resolve(listed).(*candidate); isShown && read.selects(t, shown) != noMatch {
+			corrected = append(corrected, t.copyOf(shown))
 		}
 	}
 	for key, found := range entries {
-		if found.object == nil || read.selects(i, found.object) != certainMatch {
+		if found.object == nil || read.selects(t, found.object) != certainMatch {
 			continue
 		}
 		// The store may have a newer object, which didn't match or has only just arrived.
-		item, _, _ := i.shared.GetStore().GetByKey(key)
-		stored, _ := item.(client.Object)
+		item, _, _ := t.informer.store().GetByKey(key)
+		stored, _ := item.(apiObject)
 		shown := found.resolve(stored)
 		if shown == nil {
 			continue
 		}
 		selected, isPending := shown.(*candidate)
 		if !isPending {
-			selected = &candidate{Object: stored}
+			selected = &candidate{apiObject: stored}
 		}
-		if isPending || read.selects(i, selected) == certainMatch {
-			corrected = append(corrected, i.copyOf(selected))
+		if isPending || read.selects(t, selected) == certainMatch {
+			corrected = append(corrected, t.copyOf(selected))
 			isChanged = true
 		}
 	}
@@ -140,23 +139,17 @@ func (i *informer) correct(
 }
 
 // copyOf copies even with UnsafeDisableDeepCopy, and sets the kind as the cache does.
-func (i *informer) copyOf(original *candidate) client.Object {
-	copied := original.DeepCopyObject().(client.Object)
-	copied.GetObjectKind().SetGroupVersionKind(i.cachedType.GroupVersionKind)
+func (t *table) copyOf(original *candidate) apiObject {
+	copied := original.DeepCopyObject().(apiObject)
+	copied.GetObjectKind().SetGroupVersionKind(t.cachedType.GroupVersionKind)
 	return copied
 }
 
-// shownAt returns what a read of the key would, or nil.
-func (i *informer) shownAt(key string) metav1.Object {
-	found, _ := i.overlay.lookUp(key)
-	return found.resolve(i.get(key))
-}
-
-func (i *informer) countCorrection(ctx context.Context) {
+func (t *table) countCorrection(ctx context.Context) {
 	current := runFrom(ctx)
 	if current != nil {
 		current.correctedReads.Add(1)
 	}
-	cached := i.scope.Load()
+	cached := t.informer.scope.Load()
 	correctedReads.WithLabelValues(current.controllerName(), cached.Group, cached.Resource).Inc()
 }

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,7 +34,7 @@ func (o *operator) names(ctx context.Context, list client.ObjectList, options ..
 	var names []string
 	o.must(meta.EachListItem(list, func(item runtime.Object) error {
 		object := item.(client.Object)
-		names = append(names, object.GetName()+map[bool]string{true: "†"}[isTerminating(object)])
+		names = append(names, object.GetName()+map[bool]string{true: "†"}[isBeingDeleted(object)])
 		return nil
 	}))
 	slices.Sort(names)
@@ -51,15 +51,15 @@ func (o *operator) expectNames(expected string, list client.ObjectList, options 
 func (o *operator) expectNoWaits() {
 	o.Helper()
 	for _, each := range allInformers.list() {
-		if each.cluster.ofManager() == clusterOf(o.manager) && each.awaitedCount.Load() > 0 {
-			o.Errorf("reads of %+v have to wait", each.cachedType)
+		if each.group.ofManager() == clusterOf(o.manager).group && pointerAt[atomic.Int32](each.writes, "awaitedCount").Load() > 0 {
+			o.Errorf("reads of %+v have to wait", each.scope.Load())
 		}
 	}
 }
 
 func (o *operator) expectEmptyOverlay() {
 	o.Helper()
-	o.eventually("the overlay is empty", func() bool { return o.informer().overlay.count.Load() == 0 })
+	o.eventually("the overlay is empty", func() bool { return overlaidIn(o.informer()) == 0 })
 }
 
 func inTurn(sends ...func(context.Context, *operator) error) func(context.Context, *operator) error {
@@ -133,7 +133,7 @@ func TestATerminatingNamespaceIsNotTakenForGone(t *testing.T) {
 	o.must(o.manager.GetClient().Delete(context.Background(), namespace))
 	o.expectNoWaits()
 	o.must(o.manager.GetCache().Get(context.Background(), o.request(o.name).NamespacedName, namespace))
-	if !isTerminating(namespace) {
+	if !isBeingDeleted(namespace) {
 		t.Error("it isn't terminating")
 	}
 }
@@ -165,7 +165,7 @@ func TestAListAppliesItsOptionsToPendingWrites(t *testing.T) {
 	if o.List(ctx, list, client.MatchingFields{"unindexed": "a"}) == nil {
 		t.Error("a field without an index is no error")
 	}
-	if stored := o.informer().shared.GetStore().ListKeys(); len(stored) != 3 || slices.Contains(stored, o.name+"/added") {
+	if stored := o.informer().store().ListKeys(); len(stored) != 3 || slices.Contains(stored, o.name+"/added") {
 		t.Errorf("the store has %v", stored)
 	}
 }
@@ -212,7 +212,7 @@ func TestAPendingWriteLooksLikeItsEventInEveryFormAndCache(t *testing.T) {
 	o.release()
 	o.eventually("all have arrived", func() bool {
 		return !slices.ContainsFunc(allInformers.list(), func(each *informer) bool {
-			return each.cluster.name == o.name && each.overlay.count.Load() > 0
+			return each.group.name == o.name && overlaidIn(each) > 0
 		})
 	})
 	for index, arrived := range readAll() {
@@ -254,100 +254,6 @@ func TestMeasureOnlyGetsPlainReads(t *testing.T) {
 		return nil
 	})
 	o.expectNames("child", &corev1.ConfigMapList{})
-}
-
-func typedVersion(name string, version int) *corev1.ConfigMap {
-	object := withVersion(name, fmt.Sprint(version), "gold")
-	object.TypeMeta = onlyMetadata().TypeMeta
-	object.UID = "uid"
-	return object
-}
-
-func TestBeyondItsBoundsTheOverlayLeavesWritesToAWait(t *testing.T) {
-	for name, fill := range map[string]func(*overlay){
-		"bytes": func(o *overlay) { o.put("large", entry{size: maxOverlayBytes - 200}) },
-		"entries": func(o *overlay) {
-			for index := range maxOverlayEntries - 1 {
-				o.put(fmt.Sprint(index), entry{})
-			}
-		},
-	} {
-		idle := overlaidInformer()
-		fill(&idle.overlay)
-		for index, key := range []string{"a", "b", "a"} {
-			if isShown := idle.send(http.MethodPut, key)(typedVersion(key, 10+index)); isShown != (key == "a") {
-				t.Errorf("%s: write %d is shown: %v", name, index, isShown)
-			}
-		}
-	}
-}
-
-func TestOnlyAListThatProvesARestoreEndsANewerEntry(t *testing.T) {
-	for name, each := range map[string]struct {
-		from, version string
-		isShown       bool
-	}{
-		"an older list":                   {"5", "9", true},
-		"an older consistent list":        {"", "9", false},
-		"a restore with a bumped version": {"5", "1000000", false},
-	} {
-		idle := overlaidInformer()
-		idle.send(http.MethodPut, "a")(typedVersion("a", 10))
-		idle.overlay.beginList(metav1.ListOptions{ResourceVersion: each.from}, currentMoment()+1)
-		idle.overlay.notePage(&corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: each.version}, Items: []corev1.ConfigMap{*typedVersion("a", 5)}})
-		if isShown := idle.shownAt("a") != nil; isShown != each.isShown {
-			t.Errorf("after %s, the write is shown: %v", name, isShown)
-		}
-	}
-}
-
-func TestAHeadBeforeAPendingWriteProvesARestore(t *testing.T) {
-	for head, isRestored := range map[string]bool{"15": true, "20": false} {
-		idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf(head, objects{"a": 5}), nil })
-		idle.overlay.put("b", entry{version: 20})
-		idle.audit.run(context.Background(), true)
-		if idle.progress.isRewound != isRestored || (idle.overlay.count.Load() == 0) != isRestored {
-			t.Errorf("with a head of %s, %d entries are left", head, idle.overlay.count.Load())
-		}
-	}
-}
-
-func TestAWriteBehindTheCacheIsALostEventOnlyIfEtcdIsNotBehindToo(t *testing.T) {
-	for head, isRestored := range map[string]bool{"8": true, "12": false} {
-		idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf(head, objects{"a": 5, "b": 8}), nil })
-		idle.overlay.put("b", entry{version: 8, object: &candidate{Object: withVersion("b", "8")}})
-		idle.check("b", 0)
-		// The first plan makes an audit due, although the cache isn't quiet.
-		idle.audit.plan(time.Hour, time.Now())
-		idle.audit.plan(time.Hour, time.Now())(context.Background())
-		if idle.progress.isRewound != isRestored || (idle.audit.state == auditSuspect) == isRestored || idle.shownAt("b") == nil {
-			t.Errorf("with a head of %s, the audit is %s, and a read shows %v", head, idle.audit.state, idle.shownAt("b"))
-		}
-	}
-}
-
-func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
-	for _, every := range []time.Duration{0, defaultAuditEvery} {
-		idle := overlaidInformer()
-		idle.cluster.auditEvery = every
-		idle.send(http.MethodPost, "")(typedVersion("a", 10))
-		idle.backlog.stored = 11
-		now := time.Now()
-		idle.endWaits("a", 0, now)
-		idle.endWaits("a", 0, now.Add(doubtHolds-time.Second))
-		if idle.shownAt("a") == nil || idle.audit.isWanted.Load() != (every > 0) {
-			t.Fatalf("with audits every %v, it has ended, or hasn't asked for one", every)
-		}
-		idle.endWaits("a", 0, now.Add(doubtHolds))
-		if isShown := idle.shownAt("a") != nil; isShown != (every > 0) {
-			t.Errorf("with audits every %v, it's shown without one: %v", every, isShown)
-		}
-		later := now.Add(time.Second)
-		idle.audit.verifiedAt.Store(&later)
-		if idle.check("a", 0); idle.shownAt("a") != nil {
-			t.Error("it has outlasted a clean audit")
-		}
-	}
 }
 
 func TestAReadWithNothingPendingAllocatesNothingMore(t *testing.T) {

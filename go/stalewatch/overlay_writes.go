@@ -5,13 +5,10 @@ package stalewatch
 import (
 	"reflect"
 	"slices"
-	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // flight belongs to a request whose response is still to come. The watch can be faster: if someone deletes the object
@@ -27,11 +24,11 @@ type flight struct {
 }
 
 // beginFlight returns nil if the informer's reads can't be corrected. Otherwise, call endFlight.
-func (i *informer) beginFlight(written target) *flight {
-	if !i.isOverlaid || !i.cluster.seesReads.Load() || (i.isReadLive != nil && i.isReadLive.Load()) {
+func (t *table) beginFlight(written target) *flight {
+	if !t.isOverlaid || !t.tracker.seesReads.Load() || !t.isRead() {
 		return nil
 	}
-	o := &i.overlay
+	o := &t.overlay
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !o.hasListed {
@@ -54,42 +51,42 @@ func (o *overlay) endFlight(ended *flight) {
 
 // overlayWrite returns true if reads show the write from now on, and false if they have to wait for it. before is what
 // the store had when the request was sent, or nil.
-func (i *informer) overlayWrite(sent *flight, done write, before metav1.Object) bool {
-	scope := i.scope.Load()
+func (t *table) overlayWrite(sent *flight, done write, before metav1.Object) bool {
+	scope := t.informer.scope.Load()
 	// With several namespaces, the key may belong to another informer.
 	if sent == nil || done.isUnknown || scope.neverHolds(done.key) {
 		return false
 	}
 	if done.isGone {
-		return i.overlayRemoval(sent, done, sent.entry.resolve(before))
+		return t.overlayRemoval(sent, done, sent.entry.resolve(before))
 	}
 	if done.object == nil || done.body == nil || done.version == 0 || done.isProvisional {
 		return false
 	}
-	if cached := i.get(done.key); cached != nil && (entry{version: done.version}).isReachedBy(cached) {
+	if cached := t.informer.get(done.key); cached != nil && (entry{version: done.version}).isReachedBy(cached) {
 		return versionOf(cached) > 0
 	}
-	result, isKnown := i.resultOf(done, scope)
-	return isKnown && i.overlay.change(sent, done.key, func(e *entry) {
+	result, isKnown := t.resultOf(done, scope)
+	return isKnown && t.overlay.change(sent, done.key, func(e *entry) {
 		if done.version <= e.version {
 			return
 		}
 		e.emptyAt(done.version)
 		if result != nil {
-			e.object, e.size = &candidate{Object: result}, len(done.body)
+			e.object, e.size = &candidate{apiObject: result}, len(done.body)
 		}
 	})
 }
 
 // overlayRemoval also hides the object that reads showed before the request. If that isn't the deleted one, it's a
 // predecessor, and there may be others in between, which only the watch can tell.
-func (i *informer) overlayRemoval(sent *flight, done write, shown metav1.Object) bool {
+func (t *table) overlayRemoval(sent *flight, done write, shown metav1.Object) bool {
 	gone := []types.UID{done.uid}
 	isShown := shown != nil && shown.GetUID() != "" && versionOf(shown) > 0
 	if isShown && shown.GetUID() != done.uid {
 		gone = append(gone, shown.GetUID())
 	}
-	isAdded := i.overlay.change(sent, done.key, func(e *entry) {
+	isAdded := t.overlay.change(sent, done.key, func(e *entry) {
 		e.gone = slices.Concat(gone, e.gone[:min(len(e.gone), maxGone-len(gone))])
 		if isShown {
 			e.emptyAt(versionOf(shown))
@@ -122,7 +119,7 @@ func (o *overlay) change(sent *flight, key string, apply func(*entry)) bool {
 }
 
 // resultOf returns what the store will hold after the write, which is nil if the selectors don't match.
-func (i *informer) resultOf(done write, selected *scope) (result client.Object, isKnown bool) {
+func (t *table) resultOf(done write, selected *scope) (result apiObject, isKnown bool) {
 	matched := selected.matches(done.object)
 	if done.isListed {
 		matched = certainMatch
@@ -130,28 +127,28 @@ func (i *informer) resultOf(done write, selected *scope) (result client.Object, 
 	if matched == noMatch {
 		return nil, true
 	}
-	decoded := i.decodeResponse(done)
+	decoded := t.decodeResponse(done)
 	if decoded == nil {
 		return nil, false
 	}
-	if matched == possibleMatch && !i.cachedType.isMetadata {
+	if matched == possibleMatch && !t.cachedType.isMetadata {
 		matched = selected.matchesContent(decoded)
 	}
 	if matched != certainMatch {
 		return nil, matched == noMatch
 	}
-	result = i.transform.apply(decoded)
+	result = t.informer.transform.apply(decoded)
 	return result, result != nil && keyOf(result) == done.key && versionOf(result) == done.version
 }
 
 // decodeResponse returns nil unless the response has the whole object as the informer would receive it.
-func (i *informer) decodeResponse(done write) client.Object {
+func (t *table) decodeResponse(done write) apiObject {
 	partial, hasObject := done.object.(*metav1.PartialObjectMetadata)
 	if !hasObject || done.body == nil {
 		return nil
 	}
-	kind, wanted := partial.GroupVersionKind(), i.cachedType.GroupVersionKind
-	if i.cachedType.isMetadata {
+	kind, wanted := partial.GroupVersionKind(), t.cachedType.GroupVersionKind
+	if t.cachedType.isMetadata {
 		// Metadata is the same in every API version.
 		onlyMetadata := schema.GroupKind{Group: metav1.GroupName, Kind: "PartialObjectMetadata"}
 		if kind.GroupKind() != wanted.GroupKind() && kind.GroupKind() != onlyMetadata {
@@ -162,58 +159,16 @@ func (i *informer) decodeResponse(done write) client.Object {
 		return decoded
 	}
 	// Converting protobuf to an unstructured object would lose the fields that the program's types don't know yet.
-	if kind != wanted || (i.cachedType.isUnstructured && done.body[0] != '{') {
+	if kind != wanted || (t.cachedType.isUnstructured && done.body[0] != '{') {
 		return nil
 	}
-	into := i.newObject()
-	if decoded, _, err := i.cluster.decoder().Decode(done.body, nil, into); err != nil || decoded != into {
+	into := t.newObject()
+	if decoded, _, err := t.tracker.decoder().Decode(done.body, nil, into); err != nil || decoded != into {
 		return nil
 	}
 	return into
 }
 
-func (i *informer) newObject() client.Object {
-	return reflect.New(i.objectType.Elem()).Interface().(client.Object)
-}
-
-// transform is the cache's Transform. client-go never calls it concurrently for one informer, so neither do we.
-type transform struct {
-	lock foreignLock
-	mu   sync.Mutex
-	// change is set before the informer starts, and may be nil.
-	change toolscache.TransformFunc
-}
-
-// SetTransform is how controller-runtime passes on the Transform that its options select for this informer.
-func (t *timedInformer[options]) SetTransform(change toolscache.TransformFunc) error {
-	own := &t.handlers.informer.transform
-	var shared toolscache.TransformFunc
-	if change != nil {
-		shared = func(item any) (any, error) {
-			own.mu.Lock()
-			defer own.mu.Unlock()
-			return change(item)
-		}
-	}
-	err := t.SharedIndexInformer.SetTransform(shared)
-	if err == nil {
-		own.change = shared
-	}
-	return err
-}
-
-// apply returns nil if the Transform fails, blocks, or returns another type.
-func (t *transform) apply(object client.Object) client.Object {
-	if t.change == nil {
-		return object
-	}
-	result, _ := readBehind(&t.lock, readLimit, func() client.Object {
-		// The informer is about to meet the same panic, and reports it.
-		defer func() { _ = recover() }()
-		if changed, err := t.change(object); err == nil && reflect.TypeOf(changed) == reflect.TypeOf(object) {
-			return changed.(client.Object)
-		}
-		return nil
-	})
-	return result
+func (t *table) newObject() apiObject {
+	return reflect.New(t.objectType.Elem()).Interface().(apiObject)
 }

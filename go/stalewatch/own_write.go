@@ -4,10 +4,14 @@ package stalewatch
 
 import (
 	"cmp"
+	"context"
 	"math"
+	"strconv"
 	"sync/atomic"
 	"time"
 
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/trace"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -34,8 +38,8 @@ const (
 // ownWrite is a write as one informer sees it, and a row of that informer's table (own_writes.go).
 type ownWrite struct {
 	write
-	informer *informer
-	// progress is its writeState, which only changes under the informer's mutex.
+	table *table
+	// progress is its writeState, which only changes under the table's mutex.
 	progress atomic.Int32
 
 	// Until the response, before is what the store had under the name in the URL, or nil. flight is nil unless the
@@ -59,7 +63,7 @@ type ownWrite struct {
 	// isCertain means that the informer must receive an event, so that a delay is evidence of its lag.
 	isCertain bool
 
-	// The informer's mutex guards the other fields.
+	// The table's mutex guards the other fields.
 	lookup lookup
 	// hasTimedOut means that it was still holding its object when its limit ended.
 	hasTimedOut bool
@@ -76,7 +80,7 @@ const untilItChanges = time.Duration(math.MaxInt64)
 
 // holdsFor returns for how much longer the write holds back its object.
 func (w *ownWrite) holdsFor(now time.Time) time.Duration {
-	switch state, with := w.state(), w.informer.cluster; {
+	switch state, with := w.state(), w.table.tracker; {
 	case state >= writeOverdue:
 		return 0
 	case state == writeShown && !with.waitsForCache:
@@ -101,14 +105,14 @@ func (w *ownWrite) isExpected() bool {
 // notify returns false if nothing has to wait for the write anymore. Otherwise, each change calls onChange, without a
 // lock.
 func (w *ownWrite) notify(onChange func()) bool {
-	w.informer.mu.Lock()
-	defer w.informer.mu.Unlock()
+	w.table.mu.Lock()
+	defer w.table.mu.Unlock()
 	if w.state() >= writeOverdue {
 		return false
 	}
 	w.onChange = onChange
 	if w.state() == writeUnknown {
-		w.informer.planLookup(w, false)
+		w.table.planLookup(w, false)
 	}
 	return true
 }
@@ -116,8 +120,8 @@ func (w *ownWrite) notify(onChange func()) bool {
 // nextChange returns nil unless the condition holds, which it checks under the mutex. The channel is closed at the
 // write's next change.
 func (w *ownWrite) nextChange(condition func(*ownWrite) bool) <-chan struct{} {
-	w.informer.mu.Lock()
-	defer w.informer.mu.Unlock()
+	w.table.mu.Lock()
+	defer w.table.mu.Unlock()
 	if !condition(w) {
 		return nil
 	}
@@ -125,24 +129,6 @@ func (w *ownWrite) nextChange(condition func(*ownWrite) bool) <-chan struct{} {
 		w.changed = make(chan struct{})
 	}
 	return w.changed
-}
-
-// cacheView is what an informer knows of one key.
-type cacheView struct {
-	// cached is nil if the store lacks the key.
-	cached metav1.Object
-	// reached is a version up to which the store has all changes of the key.
-	reached uint64
-	// removed is zero unless the key has recently left the store.
-	removed removal
-	// isBlocked means that the store can't be read, so cached says nothing.
-	isBlocked bool
-}
-
-// removal is the event with which an object has left a store.
-type removal struct {
-	uid     types.UID
-	version uint64
 }
 
 // mayBeSame allows for an empty UID, which a Transform or an eviction leaves.
@@ -173,4 +159,35 @@ func (w *ownWrite) isShownBy(view cacheView) bool {
 	default:
 		return w.shows(cached)
 	}
+}
+
+// startWaitSpan starts a child that ends after the skipped reconcile.
+func (w *ownWrite) startWaitSpan(ctx context.Context, identity []attribute.KeyValue) trace.Span {
+	_, span := tracer.Start(ctx, "wait for "+w.scope.Resource)
+	span.SetAttributes(identity...)
+	span.SetAttributes(waitReason.String("stale_cache"))
+	span.SetAttributes(attribute.String("stalewatch.resource", resourceName(w.scope.GroupVersionResource)))
+	if w.isDeletion {
+		span.SetAttributes(attribute.String("stalewatch.wait.deleted_uid", string(w.uid)))
+	} else if w.version > 0 {
+		span.SetAttributes(attribute.String("stalewatch.wait.version", strconv.FormatUint(w.version, 10)))
+	}
+	return span
+}
+
+// reportTimeout does nothing unless the write has ended a wait with its limit.
+func (w *ownWrite) reportTimeout(ctx context.Context, controller string) {
+	if w.state() < writeOverdue || !w.hasTimedOut {
+		return
+	}
+	resource := w.scope.GroupResource()
+	waited := time.Since(w.since).Round(time.Second)
+	logger := loggerFrom(ctx).WithValues("resource", resource.String(), "key", w.key, "waited", waited.String())
+	if w.isCertain {
+		timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing).Inc()
+		logger.Error(nil, "The cache still lacks a write, but the next reconcile no longer waits for it")
+		return
+	}
+	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt).Inc()
+	logger.Info("The cache may never receive a write, so the next reconcile no longer waits for it")
 }

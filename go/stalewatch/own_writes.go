@@ -3,11 +3,14 @@
 package stalewatch
 
 import (
+	"maps"
+	"reflect"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // This file keeps an informer's table of the writes that its store lacks, and moves them through their states.
@@ -15,75 +18,154 @@ import (
 // Suppose that a reconcile creates a Job. The response goes into the overlay, so the write is shown. The gate holds the
 // Job's owner for a moment, and the age of the row is the cache's lag. With the Job's event, the write is seen.
 
+// table has the writes that one informer's store lacks.
+type table struct {
+	informer   *informer
+	tracker    *tracker
+	cachedType cachedType
+	// objectType is the pointer type of its objects.
+	objectType reflect.Type
+	// isOverlaid is false for a custom informer, because a response doesn't tell what that will store.
+	isOverlaid bool
+	// isReadLive is nil unless the type is in the client's DisableFor. See tracker.readLive.
+	isReadLive *atomic.Bool
+	// awaitedCount is the number of writes that a read may have to wait for, for reads that don't take the mutex.
+	awaitedCount atomic.Int32
+	readDelay    readDelay
+	overlay      overlay
+
+	mu sync.Mutex
+	// writes has the rows by key, the oldest first.
+	writes  map[string][]*ownWrite
+	lookups lookups
+	staleness
+}
+
+// isRead is false if no reconcile can read from the informer.
+func (t *table) isRead() bool {
+	return t.isReadLive == nil || !t.isReadLive.Load()
+}
+
+// noteStored spares most events the cost of their key.
+func (t *table) noteStored(object metav1.Object) {
+	if !t.isSettled() {
+		t.check(keyOf(object), versionOf(object))
+		t.checkNameless(object.GetNamespace())
+	}
+}
+
+func (t *table) noteRemoved(object metav1.Object) {
+	if !t.isSettled() {
+		t.check(keyOf(object), 0)
+		t.checkNameless(object.GetNamespace())
+	}
+}
+
+func (t *table) isSettled() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.writes) == 0 && t.overlay.count.Load() == 0
+}
+
+// checkAll finds what no event tells: that a wait has reached its limit, or that a bookmark or a list has passed a
+// write.
+func (t *table) checkAll(stored uint64) {
+	t.mu.Lock()
+	t.noteRelisted(t.informer.relistedSince(stored), stored)
+	keys := slices.Collect(maps.Keys(t.writes))
+	for key := range t.overlay.snapshot() {
+		if len(t.writes[key]) == 0 {
+			keys = append(keys, key)
+		}
+	}
+	t.mu.Unlock()
+	for _, key := range keys {
+		t.check(key, 0)
+	}
+}
+
+// recheck is for the writes that hold a request, because a store can be ahead of the events that its informer has
+// delivered. It also asks the API server about those that a list can explain.
+func recheck(writes []*ownWrite) {
+	tables := map[*table]bool{}
+	for _, row := range writes {
+		row.table.check(row.key, 0)
+		tables[row.table] = true
+	}
+	for each := range tables {
+		each.requestLookups(writes)
+	}
+}
+
 // beginWrite is for just before the request. Call endFlight after it.
-func (i *informer) beginWrite(written target) *ownWrite {
-	sent := &ownWrite{informer: i, flight: i.beginFlight(written)}
+func (t *table) beginWrite(written target) *ownWrite {
+	sent := &ownWrite{table: t, flight: t.beginFlight(written)}
 	sent.progress.Store(int32(writeSent))
 	if written.name != "" {
-		sent.before = i.get(written.key())
+		sent.before = t.informer.get(written.key())
 	}
 	return sent
 }
 
 // answer takes what the request has done, and returns a row for each write that the store lacks.
 func (sent *ownWrite) answer(writes []write) []*ownWrite {
-	i, before, inFlight := sent.informer, sent.before, sent.flight
+	t, before, inFlight := sent.table, sent.before, sent.flight
 	sent.before, sent.flight = nil, nil
-	isShown := len(writes) == 1 && i.overlayWrite(inFlight, writes[0], before)
+	isShown := len(writes) == 1 && t.overlayWrite(inFlight, writes[0], before)
 	// A response without a UID is about the object that reads showed, which may be a successor of the store's.
 	aimedAt := before
 	if inFlight != nil {
 		aimedAt = inFlight.entry.resolve(before)
 	}
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if i.isDead() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.informer.isDead() {
 		return nil
 	}
-	i.poller.wake()
+	t.informer.poller.wake()
 	var added []*ownWrite
 	for index, done := range writes {
 		row := sent
 		if index > 0 {
-			row = &ownWrite{informer: i}
+			row = &ownWrite{table: t}
 		}
 		row.write = done
 		row.lookup.readsBack = done.lacksResult && inFlight != nil
 		if row.uid == "" && aimedAt != nil {
 			row.uid = aimedAt.GetUID()
 		}
-		view := i.view(done.key, 0)
-		i.settleOverlay(done.key, view, currentMoment())
-		state := i.expect(row, before, view.cached, isShown)
+		view := t.informer.view(done.key, 0)
+		t.settleOverlay(done.key, view, currentMoment())
+		state := t.expect(row, before, view.cached, isShown)
 		// A write that changes nothing returns an old version, which shows no progress.
-		isProgress := done.version > i.highestWritten && row.isSelected && row.isCertain
-		i.highestWritten = max(i.highestWritten, done.version)
-		if slices.ContainsFunc(i.writes[done.key], (*ownWrite).isExpected) || !row.isShownBy(view) {
-			i.writes[done.key] = append(i.writes[done.key], row)
-			i.change(row, func() { row.progress.Store(int32(state)) })
+		isProgress := done.version > t.highestWritten && row.isSelected && row.isCertain
+		t.highestWritten = max(t.highestWritten, done.version)
+		if slices.ContainsFunc(t.writes[done.key], (*ownWrite).isExpected) || !row.isShownBy(view) {
+			t.writes[done.key] = append(t.writes[done.key], row)
+			t.change(row, func() { row.progress.Store(int32(state)) })
 			added = append(added, row)
 			continue
 		}
 		row.progress.Store(int32(writeSeen))
-		i.noteReceived(row, view)
-		if isProgress && len(i.writes) == 0 {
-			i.lateness.arrived(0, row.since)
-			i.readDelay.noteArrival(0)
+		t.noteReceived(row, view)
+		if isProgress && len(t.writes) == 0 {
+			t.lateness.arrived(0, row.since)
+			t.readDelay.noteArrival(0)
 		}
 	}
 	return added
 }
 
 // expect works out what the write means for this informer. The caller holds the mutex.
-func (i *informer) expect(row *ownWrite, before, cached metav1.Object, isShown bool) writeState {
-	row.scope, row.since = i.scope.Load(), time.Now()
-	pending, _ := i.overlay.lookUp(row.key)
-	match := i.matchOf(row, pending, isShown)
+func (t *table) expect(row *ownWrite, before, cached metav1.Object, isShown bool) writeState {
+	row.scope, row.since = t.informer.scope.Load(), time.Now()
+	pending, _ := t.overlay.lookUp(row.key)
+	match := t.matchOf(row, pending, isShown)
 	if before != nil {
 		row.after = versionOf(before)
 	}
 	followsOther := false
-	for _, earlier := range i.writes[row.key] {
+	for _, earlier := range t.writes[row.key] {
 		if earlier.isExpected() {
 			row.after, followsOther = max(row.after, earlier.version), true
 		}
@@ -96,8 +178,8 @@ func (i *informer) expect(row *ownWrite, before, cached metav1.Object, isShown b
 	row.isSelected = match != noMatch
 	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen && (cached != nil || match != possibleMatch)
 	// Only waiting reads need the objects, and a stalled cache can be missing minutes' worth of writes.
-	if !isShown && i.cluster.delaysReads && (row.lookup.readsBack || !i.readDelay.isLate()) {
-		i.keepCandidates(row, pending.resolve(cached))
+	if !isShown && t.tracker.delaysReads && (row.lookup.readsBack || !t.readDelay.isLate()) {
+		t.keepCandidates(row, pending.resolve(cached))
 	} else {
 		row.object = nil
 	}
@@ -113,7 +195,7 @@ func (i *informer) expect(row *ownWrite, before, cached metav1.Object, isShown b
 }
 
 // matchOf says whether the informer's selectors let the result of the write in.
-func (i *informer) matchOf(row *ownWrite, pending entry, isShown bool) match {
+func (t *table) matchOf(row *ownWrite, pending entry, isShown bool) match {
 	if row.object == nil {
 		// A Scale has no labels.
 		if row.version > 0 && row.scope.alwaysHolds(row.key) {
@@ -132,28 +214,28 @@ func (i *informer) matchOf(row *ownWrite, pending entry, isShown bool) match {
 	}
 }
 
-func (i *informer) keepCandidates(row *ownWrite, shown metav1.Object) {
+func (t *table) keepCandidates(row *ownWrite, shown metav1.Object) {
 	switch previous := shown.(type) {
 	case *candidate:
 		row.previous = previous
-	case client.Object:
-		row.previous = &candidate{Object: previous}
+	case apiObject:
+		row.previous = &candidate{apiObject: previous}
 	}
 	// A read-back replaces a response that isn't the result.
-	if result := i.decodeResponse(row.write); result != nil && !row.lacksResult {
-		row.result = &candidate{Object: result}
+	if result := t.decodeResponse(row.write); result != nil && !row.lacksResult {
+		row.result = &candidate{apiObject: result}
 	}
 }
 
 // change applies a change to a row of the table, and wakes the reads that wait for it. The caller holds the mutex, and
 // calls the result without it, unless that is nil.
-func (i *informer) change(row *ownWrite, apply func()) (onChange func()) {
+func (t *table) change(row *ownWrite, apply func()) (onChange func()) {
 	wasAwaited := row.isAwaited()
 	apply()
 	if isAwaited := row.isAwaited(); isAwaited && !wasAwaited {
-		i.awaitedCount.Add(1)
+		t.awaitedCount.Add(1)
 	} else if wasAwaited && !isAwaited {
-		i.awaitedCount.Add(-1)
+		t.awaitedCount.Add(-1)
 	}
 	if row.changed != nil {
 		close(row.changed)
@@ -168,8 +250,8 @@ func (i *informer) change(row *ownWrite, apply func()) (onChange func()) {
 
 // check ends the writes of a key that have arrived, cannot come, or have reached their limit. seen is the version of
 // an event for that key, or 0.
-func (i *informer) check(key string, seen uint64) {
-	callAll(i.endWaits(key, seen, time.Now()))
+func (t *table) check(key string, seen uint64) {
+	callAll(t.endWaits(key, seen, time.Now()))
 }
 
 func callAll(callbacks []func()) {
@@ -181,25 +263,25 @@ func callAll(callbacks []func()) {
 }
 
 // endWaits returns the callbacks of the writes that it has changed.
-func (i *informer) endWaits(key string, seen uint64, now time.Time) (callbacks []func()) {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	rows := i.writes[key]
-	if _, isOverlaid := i.overlay.lookUp(key); !isOverlaid && len(rows) == 0 {
+func (t *table) endWaits(key string, seen uint64, now time.Time) (callbacks []func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	rows := t.writes[key]
+	if _, isOverlaid := t.overlay.lookUp(key); !isOverlaid && len(rows) == 0 {
 		return nil
 	}
-	view := i.view(key, seen)
-	i.settleOverlay(key, view, now.Sub(processStart))
+	view := t.informer.view(key, seen)
+	t.settleOverlay(key, view, momentOf(now))
 	followsOther, hasOverdue := false, false
 	remaining := rows[:0]
 	for _, row := range rows {
-		next := i.nextState(row, view, followsOther, now)
+		next := t.nextState(row, view, followsOther, now)
 		// The oldest overdue write of a key says all about the lag.
 		if next == writeOverdue && (hasOverdue || !row.isCertain) {
 			next = writeSeen
 		}
 		if next != row.state() {
-			callbacks = append(callbacks, i.change(row, func() { row.progress.Store(int32(next)) }))
+			callbacks = append(callbacks, t.change(row, func() { row.progress.Store(int32(next)) }))
 		}
 		if next != writeSeen {
 			remaining = append(remaining, row)
@@ -208,43 +290,43 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) (callbacks [
 	}
 	clear(rows[len(remaining):])
 	if len(remaining) > 0 {
-		i.writes[key] = remaining
+		t.writes[key] = remaining
 	} else {
-		delete(i.writes, key)
+		delete(t.writes, key)
 	}
-	if len(i.writes) == 0 {
-		i.lateness.caughtUp()
+	if len(t.writes) == 0 {
+		t.lateness.caughtUp()
 	}
 	return callbacks
 }
 
 // nextState also notes how late the write is. If it follows another one that's still missing, such as a create, the
 // absence of the object says nothing about it. The caller holds the mutex.
-func (i *informer) nextState(row *ownWrite, view cacheView, followsOther bool, now time.Time) writeState {
+func (t *table) nextState(row *ownWrite, view cacheView, followsOther bool, now time.Time) writeState {
 	state, age := row.state(), now.Sub(row.since)
 	switch {
-	case !followsOther && row.isShownBy(view), i.hasWhatWasListed(&row.lookup, view):
+	case !followsOther && row.isShownBy(view), t.hasWhatWasListed(&row.lookup, view):
 		if state != writeOverdue {
-			i.noteReceived(row, view)
+			t.noteReceived(row, view)
 		}
 		if row.isCertain {
-			i.lateness.arrived(age, now)
-			i.readDelay.noteArrival(age)
+			t.lateness.arrived(age, now)
+			t.readDelay.noteArrival(age)
 		}
 		return writeSeen
-	case i.isDead(), row.since.Before(i.listedUntil):
+	case t.informer.isDead(), row.since.Before(t.listedUntil):
 		return writeSeen
-	case state == writeOverdue && row.since.Before(i.receivedUntil):
+	case state == writeOverdue && row.since.Before(t.receivedUntil):
 		// Events are in order, so a write that a later one has overtaken went elsewhere, or has left no trace.
 		return writeSeen
 	case state == writeOverdue:
 		return state
-	case age >= i.cluster.limits.of(row):
+	case age >= t.tracker.limits.of(row):
 		row.hasTimedOut = row.holdsFor(now) == untilItChanges
 		return writeOverdue
 	default:
 		if row.isCertain {
-			i.readDelay.noteMissing(age)
+			t.readDelay.noteMissing(age)
 		}
 		return state
 	}

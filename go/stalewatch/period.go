@@ -8,43 +8,15 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 )
-
-// specialPeriods returns the sync periods that the options set for single types or namespaces.
-func specialPeriods(options cache.Options) []time.Duration {
-	var periods []time.Duration
-	for _, ofNamespace := range options.DefaultNamespaces {
-		periods = appendSyncPeriod(periods, ofNamespace)
-	}
-	for _, ofType := range options.ByObject {
-		periods = appendSyncPeriod(periods, ofType)
-		for _, ofNamespace := range ofType.Namespaces {
-			periods = appendSyncPeriod(periods, ofNamespace)
-		}
-	}
-	slices.Sort(periods)
-	return periods
-}
-
-// withoutJitter returns the configured period from which controller-runtime has derived that of an informer. A custom
-// NewCache may have set another one.
-func (c *cluster) withoutJitter(period time.Duration) time.Duration {
-	for _, configured := range append([]time.Duration{c.syncPeriod}, c.specialPeriods...) {
-		if (period - configured).Abs() <= configured/10 {
-			return configured
-		}
-	}
-	return period
-}
 
 // period returns the sync period of the controller's type. While that could be one of several, it prefers the cache's
 // default, and then the shortest. The caller holds the mutex.
-func (e *resyncEstimate) period(of *cluster) time.Duration {
+func (e *resyncEstimate) period(of *group) time.Duration {
 	byVotes := map[int][]time.Duration{}
 	most := 0
 	for _, each := range allInformers.list() {
-		if scope := each.scope.Load(); each.cluster == of && scope != nil {
+		if scope := each.scope.Load(); each.group == of && scope != nil {
 			votes := e.votes[scope.GroupResource()]
 			byVotes[votes] = append(byVotes[votes], each.syncPeriod)
 			most = max(most, votes)
@@ -61,10 +33,10 @@ var syncPeriods sync.Map
 
 type periodSource struct {
 	estimate *resyncEstimate
-	cluster  *cluster
+	group    *group
 }
 
-func (e *resyncEstimate) exportPeriod(controller string, of *cluster) {
+func (e *resyncEstimate) exportPeriod(controller string, of *group) {
 	syncPeriods.Store(controller, periodSource{e, of})
 }
 
@@ -79,7 +51,7 @@ func (e *resyncEstimate) unexport(controller string) {
 func (s periodSource) period() time.Duration {
 	s.estimate.mu.Lock()
 	defer s.estimate.mu.Unlock()
-	return s.estimate.period(s.cluster)
+	return s.estimate.period(s.group)
 }
 
 func collectPeriods(out chan<- prometheus.Metric) {
@@ -87,3 +59,6 @@ func collectPeriods(out chan<- prometheus.Metric) {
 		out <- gaugeValue(syncPeriod, source.(periodSource).period().Seconds(), controller.(string))
 	}
 }
+
+// defaultSyncPeriod is that of controller-runtime.
+const defaultSyncPeriod = 10 * time.Hour

@@ -75,21 +75,12 @@ func (p *poller) run() {
 	}
 }
 
-// untilTick aligns the timers of all informers, because waking the process costs more than their work does.
-func untilTick(period time.Duration) time.Duration {
-	return untilTickAfter(period, 0)
-}
-
-func untilTickAfter(period, delay time.Duration) time.Duration {
-	return period - (currentMoment()+delay)%period
-}
-
 // poll finds what no event tells: that a wait has reached its limit, that a bookmark or a new list has passed a write,
 // and that the informer has stopped.
 func (i *informer) poll() nextPoll {
 	seen := i.look(readLimit)
 	i.isSynced.Store(i.hasSynced())
-	neverRan := i.cluster.ofManager().hasEnded() && !i.isSynced.Load() && !i.hasSentRequest.Load()
+	neverRan := i.group.ofManager().hasEnded() && !i.isSynced.Load() && !i.hasSentRequest.Load()
 	if seen.isStopped || neverRan {
 		i.isStopped.Store(true)
 		allInformers.remove(i)
@@ -98,9 +89,7 @@ func (i *informer) poll() nextPoll {
 	if !i.hasAnswer.Load() && i.isSynced.Load() {
 		i.revealing.Do(func() { go i.source.revealScope() })
 	}
-	for _, key := range i.advance(seen, time.Now()) {
-		i.check(key, 0)
-	}
+	i.writes.checkAll(i.advance(seen, time.Now()))
 	isHandling := i.handlers.poll(time.Now())
 	i.logState(time.Now())
 	switch {
@@ -119,10 +108,10 @@ func (i *informer) isAtRest() bool {
 	if !i.source.hasWatched.Load() || !i.isSynced.Load() || i.loggedReason != "" || !i.health.isWatching() {
 		return false
 	}
-	if i.progress.isBehind() || i.overlay.count.Load() > 0 {
+	if i.progress.isBehind() || !i.writes.isSettled() {
 		return false
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	return len(i.writes)+len(i.olderRemovals)+len(i.backlog.marks) == 0 && i.pressure.age() == 0
+	return len(i.olderRemovals)+len(i.backlog.marks) == 0 && i.pressure.age() == 0
 }

@@ -3,9 +3,11 @@ package stalewatch
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
@@ -14,35 +16,31 @@ func TestAnInformerIsIdleUnlessItAwaitsSomething(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{limits: polling})
 	followed := o.informer()
-	o.eventually("it's idle", followed.poller.isIdle.Load)
+	isIdle := pointerAt[atomic.Bool](&followed.poller, "isIdle")
+	o.eventually("it's idle", isIdle.Load)
 	o.hold()
 	o.write(o.createChild)
-	if followed.poller.isIdle.Load() {
+	if isIdle.Load() {
 		t.Error("it's idle although a write is missing")
 	}
 	o.release()
-	o.eventually("it's idle again", followed.poller.isIdle.Load)
+	o.eventually("it's idle again", isIdle.Load)
 }
 
-func TestNoTimerOrGaugeOutlivesAManager(t *testing.T) {
+func TestNoPollOrGaugeOutlivesAManager(t *testing.T) {
 	for _, each := range []form{inQueue, asSource, withoutQueue} {
-		o := start(t, setup{limits: polling, form: each})
+		o := start(t, setup{limits: polling, form: each, existing: []client.Object{configMap("owner")}})
 		followed := o.informer()
 		o.write(o.createChild)
-		loops := &o.gate.causes.loops
-		loops.step(o.request("looping"), currentMoment())
 		remaining := func() (count int) {
-			o.gate.running.mu.Lock()
-			defer o.gate.running.mu.Unlock()
-			_, hasPeriod := syncPeriods.Load(o.name)
-			_, hasEstimate := resyncEstimates.Load(o.name)
-			_, hasWait := longestWaits.Load(waitKey{o.name, followed.scope.Load().GroupResource()})
-			isPolled := slices.Contains(allInformers.list(), followed)
-			all := []bool{hasPeriod, hasEstimate, hasWait, isPolled, o.gate.running.timer != nil, loops.isActive.Load()}
+			all := []bool{slices.Contains(allInformers.list(), followed)}
+			for _, name := range []string{"stalewatch_sync_period_seconds", objectsMetric, "stalewatch_longest_stale_sync_wait_seconds"} {
+				all = append(all, o.metric(name) >= 0)
+			}
 			return len(slices.DeleteFunc(all, func(isKept bool) bool { return !isKept }))
 		}
-		if count := remaining(); count != 6 {
-			t.Fatalf("a running manager has %d of 6", count)
+		if count := remaining(); count != 4 {
+			t.Fatalf("a running manager has %d of 4", count)
 		}
 		o.stop()
 		o.eventually("nothing remains", func() bool { return remaining() == 0 })
@@ -50,16 +48,16 @@ func TestNoTimerOrGaugeOutlivesAManager(t *testing.T) {
 }
 
 func TestAnInformerThatNeverRunsEndsWithItsManager(t *testing.T) {
-	o := &operator{T: t, name: "never-runs"}
+	o := &operator{tester: &tester{T: t}, name: "never-runs"}
 	var err error
-	o.manager, err = Settings{}.newManager(o.name, serverConfig, manager.Options{Metrics: server.Options{BindAddress: "0"}}, polling)
+	o.manager, err = NewManager(o.name, serverConfig, manager.Options{Metrics: server.Options{BindAddress: "0"}})
 	o.must(err)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	_, err = o.manager.GetCache().GetInformer(ctx, &corev1.ConfigMap{})
 	o.must(err)
 	followed := o.informer()
-	if followed.poller.timer != nil {
+	if !fieldAt(&followed.poller, "timer").IsNil() {
 		t.Error("it's polled before it runs")
 	}
 	cancel()

@@ -14,38 +14,11 @@ import (
 // This file has the requests that ask about a type without reading its objects.
 
 const (
-	// anyVersion lets the API server answer a list from its watch cache, however far behind that is.
-	anyVersion = "0"
 	// probedName is the name of an object that is unlikely to exist.
 	probedName = "stalewatch-test"
 	// uncountedObjects is assumed for a type that we may not count, as when a node's permissions end at its own Pods.
 	uncountedObjects = 50_000
-
-	nameField      = "metadata.name"
-	namespaceField = "metadata.namespace"
 )
-
-// isFiltered is true if etcd has to read more objects than a list returns. It can't apply selectors, unless they name a
-// single object.
-func (s *scope) isFiltered() bool {
-	_, namesOne := s.fields.RequiresExactMatch(nameField)
-	isOneLookup := namesOne && s.namespace != ""
-	return (!s.labels.Empty() || !s.fields.Empty()) && !isOneLookup
-}
-
-// with keeps the selectors, because they decide whether an object belongs in the cache, and a permission can depend on
-// them. It leaves a field alone that they already fix.
-func (s *scope) with(field, value string) *scope {
-	if _, isFixed := s.fields.RequiresExactMatch(field); isFixed {
-		return s
-	}
-	narrowed := *s
-	narrowed.fields = fields.OneTermEqualSelector(field, value)
-	if !s.fields.Empty() {
-		narrowed.fields = fields.AndSelectors(s.fields, narrowed.fields)
-	}
-	return &narrowed
-}
 
 // probeVersion returns the version of a list for a single name, which costs etcd one lookup. With anyVersion, that's
 // the version of the watch cache. With an empty one it's etcd's, and since Kubernetes 1.31, the request also makes a
@@ -59,7 +32,7 @@ func (i *informer) probeVersion(ctx context.Context, from string) (uint64, error
 		candidates = []*scope{byName.with(namespaceField, metav1.NamespaceDefault), byName, whole}
 	}
 	for index := int(i.rejectedProbes.Load()); ; index++ {
-		list, err := i.cluster.listVersions(ctx, candidates[index], metav1.ListOptions{Limit: 1, ResourceVersion: from})
+		list, err := i.group.listVersions(ctx, candidates[index], metav1.ListOptions{Limit: 1, ResourceVersion: from})
 		if apierrors.IsBadRequest(err) && index+1 < len(candidates) {
 			continue
 		}
@@ -75,7 +48,7 @@ func (i *informer) countWithoutSelectors(ctx context.Context) (int, error) {
 	unfiltered := *i.scope.Load()
 	unfiltered.labels = labels.Everything()
 	unfiltered.fields = fields.Everything()
-	list, err := i.cluster.listVersions(ctx, &unfiltered, metav1.ListOptions{Limit: 1})
+	list, err := i.group.listVersions(ctx, &unfiltered, metav1.ListOptions{Limit: 1})
 	switch {
 	case err != nil && !failureOf(err).isRefusal():
 		return 0, err

@@ -112,7 +112,7 @@ func TestAGateBelongsToOneController(t *testing.T) {
 	if o.gate.Start(context.Background(), o.queue) == nil {
 		t.Error("the gate is the Source of two controllers")
 	}
-	if o.gate.wrapQueue(clusterOf(o.manager), o.manager.GetLogger(), o.queue) != o.queue {
+	if o.gate.core.wrapQueue(clusterOf(o.manager), o.manager.GetLogger(), o.queue, false) != o.queue {
 		t.Error("the gate has two queues")
 	}
 	o.expectLog("already belongs to a controller")

@@ -13,18 +13,18 @@ import (
 
 // readBack lists the objects of a scale, an eviction, a binding or a collection delete, and puts them into the overlay.
 // If that fails, the writes wait for the watch like any other that reads can't show.
-func (i *informer) readBack(of batch) {
-	list := i.beginFlight(target{})
-	defer i.overlay.endFlight(list)
+func (t *table) readBack(of batch) {
+	list := t.beginFlight(target{})
+	defer t.overlay.endFlight(list)
 	// A key keeps its empty write if the list lacks it.
 	found := map[string]write{}
 	for _, row := range of.rows {
 		found[row.key] = write{}
 	}
-	head, err := i.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
-		page, err := i.cluster.listObjects(ctx, of.scope, options, i.cachedType.isMetadata)
+	head, err := t.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
+		page, err := t.informer.group.listObjects(ctx, of.scope, options, t.cachedType.isMetadata)
 		for _, item := range page.Items {
-			listed, itemErr := i.parseListed(item)
+			listed, itemErr := t.parseListed(item)
 			if _, isWanted := found[listed.key]; isWanted {
 				found[listed.key] = listed
 			}
@@ -32,14 +32,14 @@ func (i *informer) readBack(of batch) {
 		}
 		return page.Metadata, len(page.Items), err
 	})
-	if err != nil && !i.cluster.ofManager().hasEnded() {
-		i.logger().Info("Cannot read a write back, so reads lack it for now", "reason", failureOf(err).reason)
+	if err != nil && !t.informer.group.ofManager().hasEnded() {
+		t.informer.logger().Info("Cannot read a write back, so reads lack it for now", "reason", failureOf(err).reason)
 	}
 	isShown := map[string]bool{}
 	for key, listed := range found {
-		isShown[key] = err == nil && i.overlayListed(list, key, listed, head)
+		isShown[key] = err == nil && t.overlayListed(list, key, listed, head)
 	}
-	i.finishBatch(of, func(row *ownWrite) {
+	t.finishBatch(of, func(row *ownWrite) {
 		row.lookup.readsBack = false
 		if err == nil {
 			row.lookup.head, row.lookup.lacking = head, map[string]uint64{row.key: found[row.key].version}
@@ -47,19 +47,19 @@ func (i *informer) readBack(of batch) {
 		if isShown[row.key] {
 			row.progress.Store(int32(writeShown))
 		} else if row.onChange != nil {
-			i.planLookup(row, false)
+			t.planLookup(row, false)
 		}
 	})
 }
 
 // parseListed turns an item of a list into the response that a write of it would have had. The items of built-in types
 // lack their kind.
-func (i *informer) parseListed(item map[string]json.RawMessage) (write, error) {
+func (t *table) parseListed(item map[string]json.RawMessage) (write, error) {
 	object := &metav1.PartialObjectMetadata{}
 	if err := json.Unmarshal(item[metadataMember], &object.ObjectMeta); err != nil {
 		return write{}, err
 	}
-	object.SetGroupVersionKind(i.cachedType.GroupVersionKind)
+	object.SetGroupVersionKind(t.cachedType.GroupVersionKind)
 	item["apiVersion"], _ = json.Marshal(object.APIVersion)
 	item["kind"], _ = json.Marshal(object.Kind)
 	body, err := json.Marshal(item)
@@ -67,27 +67,27 @@ func (i *informer) parseListed(item map[string]json.RawMessage) (write, error) {
 }
 
 // overlayListed returns true if reads show what a list at head has under the key.
-func (i *informer) overlayListed(list *flight, key string, listed write, head uint64) bool {
+func (t *table) overlayListed(list *flight, key string, listed write, head uint64) bool {
 	if listed.isListed {
-		return i.overlayWrite(list, listed, nil)
+		return t.overlayWrite(list, listed, nil)
 	}
 	// Without its version, an object in the store outranks the overlay.
-	if cached := i.get(key); list == nil || head == 0 || (cached != nil && versionOf(cached) == 0) {
+	if cached := t.informer.get(key); list == nil || head == 0 || (cached != nil && versionOf(cached) == 0) {
 		return false
 	}
-	return i.overlay.change(list, key, func(e *entry) { e.emptyAt(head) })
+	return t.overlay.change(list, key, func(e *entry) { e.emptyAt(head) })
 }
 
 // awaitReadBack returns once reads show those of the writes that a list can explain, or that has taken too long. The
 // limit starts with the oldest request in the queue, so that an overloaded API server doesn't delay every read.
-func (i *informer) awaitReadBack(ctx context.Context, writes []*ownWrite) {
+func (t *table) awaitReadBack(ctx context.Context, writes []*ownWrite) {
 	deadline := time.Now().Add(readWaitLimit)
-	i.requestLookups(writes)
-	i.mu.Lock()
-	if due := i.lookups.due; len(due) > 0 && !due[0].lookup.plannedAt.IsZero() {
+	t.requestLookups(writes)
+	t.mu.Lock()
+	if due := t.lookups.due; len(due) > 0 && !due[0].lookup.plannedAt.IsZero() {
 		deadline = due[0].lookup.plannedAt.Add(readWaitLimit)
 	}
-	i.mu.Unlock()
+	t.mu.Unlock()
 	for _, row := range writes {
 		awaitChange(ctx, row.nextChange(func(w *ownWrite) bool { return w.isAwaited() && w.lookup.readsBack }), deadline)
 	}

@@ -4,9 +4,7 @@ package stalewatch
 
 import (
 	"context"
-	"runtime"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -54,50 +52,50 @@ func (d *readDelay) isLate() bool {
 
 // awaitWrites returns once the store has the writes that could affect the read, or has had its time. The read goes
 // ahead in either case.
-func (i *informer) awaitWrites(ctx context.Context, read cachedRead, readBegan time.Time) {
+func (t *table) awaitWrites(ctx context.Context, read cachedRead, readBegan time.Time) {
 	current := runFrom(ctx)
 	// A goroutine that outlives its reconcile would otherwise use up one budget for good.
 	if current != nil && !current.isRunning() {
 		current = nil
 	}
-	writes := read.affectingWrites(i)
+	writes := read.affectingWrites(t)
 	if len(writes) == 0 || (current == nil && isInEventHandler()) {
 		return
 	}
-	i.awaitReadBack(ctx, writes)
+	t.awaitReadBack(ctx, writes)
 	writes = slices.DeleteFunc(writes, func(row *ownWrite) bool { return row.state() != writeAnswered })
 	if len(writes) == 0 {
 		return
 	}
-	if i.readDelay.isLate() || i.health.lastReason() != "" {
-		i.countRead(current, readCacheLate)
+	if t.readDelay.isLate() || t.informer.isFailing() {
+		t.countRead(current, readCacheLate)
 		return
 	}
 	began := time.Now()
 	span := noSpan
 	if current != nil && trace.SpanFromContext(ctx).IsRecording() {
-		span = startWaitSpan(ctx, writes[0].scope, writes[0], identityOf(current.controller, current.request))
+		span = writes[0].startWaitSpan(ctx, identityOf(current.controller, current.request))
 	}
 	deadline := readBegan.Add(readWaitLimit)
 	if current != nil {
 		deadline = began.Add(readWaitLimit - time.Duration(current.readWait.Load()))
 	}
-	result := i.awaitAll(ctx, writes, deadline)
+	result := t.awaitAll(ctx, writes, deadline)
 	if current != nil {
 		current.readWait.Add(int64(time.Since(began)))
 	}
 	span.End()
-	i.countRead(current, result)
+	t.countRead(current, result)
 }
 
-func (i *informer) awaitAll(ctx context.Context, writes []*ownWrite, deadline time.Time) string {
+func (t *table) awaitAll(ctx context.Context, writes []*ownWrite, deadline time.Time) string {
 	for _, missing := range writes {
 		limit := missing.since.Add(readWaitLimit)
 		if deadline.Before(limit) {
 			limit = deadline
 		}
 		if awaitChange(ctx, missing.nextChange((*ownWrite).isAwaited), limit); missing.state() == writeAnswered {
-			i.readDelay.noteMissing(time.Since(missing.since))
+			t.readDelay.noteMissing(time.Since(missing.since))
 			return readGaveUp
 		}
 	}
@@ -118,24 +116,7 @@ func awaitChange(ctx context.Context, changed <-chan struct{}, deadline time.Tim
 	}
 }
 
-func (i *informer) countRead(current *run, result string) {
-	cached := i.scope.Load()
+func (t *table) countRead(current *run, result string) {
+	cached := t.informer.scope.Load()
 	readWaits.WithLabelValues(current.controllerName(), cached.Group, cached.Resource, result).Inc()
-}
-
-// isInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
-// would hold up all later ones, and an object that they miss gets an event of its own anyway. Their context has nothing
-// that tells them from other code, so we look for our own wrapper on the stack.
-func isInEventHandler() bool {
-	callers := make([]uintptr, 128)
-	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
-	for {
-		frame, hasMore := frames.Next()
-		if strings.Contains(frame.Function, ".(*timedHandler).") {
-			return true
-		}
-		if !hasMore {
-			return false
-		}
-	}
 }

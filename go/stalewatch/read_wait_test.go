@@ -2,8 +2,9 @@ package stalewatch
 
 import (
 	"context"
-	"net/http"
+	"math"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,17 +26,28 @@ const readWaitsMetric = "stalewatch_read_waits_total"
 // keepFresh makes the missing writes look as if they had only just been sent, however slow the machine is.
 func (o *operator) keepFresh() {
 	for _, each := range allInformers.list() {
-		if each.cluster.ofManager() == clusterOf(o.manager) {
-			each.mu.Lock()
-			for _, writes := range each.writes {
-				for _, missing := range writes {
-					missing.since = time.Now().Add(time.Hour)
-				}
-			}
-			each.mu.Unlock()
+		if each.group.ofManager() == clusterOf(o.manager).group {
+			eachRow(each, func(missing *ownWrite) { *pointerAt[time.Time](missing, "since") = time.Now().Add(time.Hour) })
 		}
 	}
 }
+
+func isWaitedFor(row *ownWrite) bool {
+	return !fieldAt(row, "changed").IsNil()
+}
+
+// makeLate marks the cache as one that writes take too long to reach.
+func (o *operator) makeLate() {
+	pointerAt[atomic.Int64](o.informer().writes, "readDelay.lateUntil").Store(math.MaxInt64)
+}
+
+// withValuesOf ends with one context, and has the values of another.
+type withValuesOf struct {
+	context.Context
+	other context.Context
+}
+
+func (c withValuesOf) Value(key any) any { return c.other.Value(key) }
 
 // waits says whether a read waits while events are held. Its context is canceled, so it gives up at once.
 func (o *operator) waits(read func(context.Context) error) bool {
@@ -45,9 +57,9 @@ func (o *operator) waits(read func(context.Context) error) bool {
 	cancel()
 	var result bool
 	o.reconcileOther(func(inner context.Context) {
-		before := o.metric(readWaitsMetric, readGaveUp)
-		_ = read(context.WithValue(ctx, runKey{}, runFrom(inner)))
-		result = o.metric(readWaitsMetric, readGaveUp) > before
+		before := o.metric(readWaitsMetric, "gave_up")
+		_ = read(withValuesOf{ctx, inner})
+		result = o.metric(readWaitsMetric, "gave_up") > before
 	})
 	return result
 }
@@ -179,9 +191,7 @@ func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 	followed := o.informer()
 	go func() {
 		o.eventually("the read waits", func() bool {
-			followed.mu.Lock()
-			defer followed.mu.Unlock()
-			return followed.writes[o.request("a").String()][0].changed != nil
+			return hasRow(followed, isWaitedFor)
 		})
 		o.release()
 	}()
@@ -200,7 +210,7 @@ func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 			t.Error("the wait has no span")
 		}
 	})
-	o.expectMetric(1, readWaitsMetric, readCaughtUp)
+	o.expectMetric(1, readWaitsMetric, "caught_up")
 	o.expectMetric(0, "stale_sync_skips_total")
 }
 
@@ -213,19 +223,15 @@ func TestReadsShareTheLimitOfTheirReconcileAndSkipALateCache(t *testing.T) {
 	read := func(ctx context.Context) { _ = o.Get(ctx, o.request("a").NamespacedName, &corev1.ConfigMap{}) }
 	o.reconcileOther(func(ctx context.Context) {
 		read(ctx)
-		if waited := time.Duration(runFrom(ctx).readWait.Load()); waited < readWaitLimit {
+		if waited := time.Duration(pointerAt[atomic.Int64](runFrom(ctx), "readWait").Load()); waited < 2*time.Second {
 			t.Errorf("the reconcile has used only %v", waited)
 		}
 	})
-	o.expectMetric(1, readWaitsMetric, readGaveUp)
+	o.expectMetric(1, readWaitsMetric, "gave_up")
 
-	delay := &o.informer().readDelay
-	delay.noteMissing(readWaitLimit + time.Second)
+	o.makeLate()
 	o.reconcileOther(read)
-	o.expectMetric(1, readWaitsMetric, readCacheLate)
-	if delay.noteArrival(time.Millisecond); delay.isLate() {
-		t.Error("the cache is still late after a write has arrived in time")
-	}
+	o.expectMetric(1, readWaitsMetric, "cache_late")
 }
 
 func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
@@ -257,29 +263,7 @@ func TestAMappingFunctionDoesNotWait(t *testing.T) {
 	})
 	o.must(source.Kind[client.Object](o.manager.GetCache(), &corev1.Secret{}, mapper).Start(context.Background(), o.queue))
 	o.must(receive(t, read))
-	followed := o.informer()
-	followed.mu.Lock()
-	defer followed.mu.Unlock()
-	if followed.writes[o.request("a").String()][0].changed != nil {
+	if hasRow(o.informer(), isWaitedFor) {
 		t.Error("the mapping function has waited")
-	}
-}
-
-func TestAListWaitsForAWriteToAnObjectThatOnlyTheOverlayLetsMatch(t *testing.T) {
-	t.Parallel()
-	idle := overlaidInformer()
-	idle.cluster.delaysReads = true
-	idle.put(t, withVersion("a", "2", "gold"))
-	relabeled := withVersion("a", "3", "gold", "draining")
-	relabeled.SetGroupVersionKind(idle.cachedType.GroupVersionKind)
-	if !idle.send(http.MethodPut, "a")(relabeled) {
-		t.Fatal("reads don't show the new label")
-	}
-	idle.beginWrite(target{name: "a"}).answer(parseWrites(http.MethodPost, target{name: "a", subresource: "eviction"}, nil, nil))
-	for label, expected := range map[string]int{"draining": 1, "other": 0} {
-		read := cachedRead{options: (&client.ListOptions{}).ApplyOptions([]client.ListOption{client.HasLabels{label}})}
-		if actual := len(read.affectingWrites(idle)); actual != expected {
-			t.Errorf("a List with the label %q waits for %d writes, expected %d", label, actual, expected)
-		}
 	}
 }

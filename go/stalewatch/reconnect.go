@@ -25,7 +25,7 @@ const (
 // one ends when a write shows that the API server is back. The gate would otherwise hold that object for a minute.
 func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	// Without a context or a manager, nothing would end the attempts when the informer stops.
-	if ctx.Done() == nil && s.informer.cluster.relays != nil {
+	if ctx.Done() == nil && !s.informer.group.hasManager {
 		return s.openWatch(ctx, options)
 	}
 	backoff := utilwait.Backoff{Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt}
@@ -34,7 +34,7 @@ func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.Li
 	}
 	for {
 		opened, err := s.openWatch(ctx, options)
-		if !utilnet.IsConnectionRefused(err) || !s.informer.cluster.renews || !s.informer.isSynced.Load() {
+		if !utilnet.IsConnectionRefused(err) || !s.informer.group.renews || !s.informer.isSynced.Load() {
 			return opened, err
 		}
 		s.informer.awaitWrite(ctx, backoff.Step())
@@ -46,13 +46,7 @@ func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.Li
 
 // awaitWrite returns when the API server has accepted a write of the informer's type, or after the limit.
 func (i *informer) awaitWrite(ctx context.Context, limit time.Duration) {
-	before := i.lastWritten()
-	hasWritten := func(context.Context) (bool, error) { return i.lastWritten() != before, nil }
-	_ = utilwait.PollUntilContextTimeout(ctx, i.cluster.timing.tick, limit, false, hasWritten)
-}
-
-func (i *informer) lastWritten() uint64 {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	return i.highestWritten
+	before := i.writes.lastWritten()
+	hasWritten := func(context.Context) (bool, error) { return i.writes.lastWritten() != before, nil }
+	_ = utilwait.PollUntilContextTimeout(ctx, i.group.timing.tick, limit, false, hasWritten)
 }

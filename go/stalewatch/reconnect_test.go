@@ -17,7 +17,8 @@ import (
 func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 	errSecond := errors.New("the second attempt")
 	for first, expected := range map[error]error{syscall.ECONNREFUSED: errSecond, syscall.EPIPE: syscall.EPIPE} {
-		idle := &informer{cluster: &cluster{policy: policy{renews: true, timing: defaultTiming}}}
+		idle := idleInformer()
+		idle.group.renews, idle.group.timing = true, defaultTiming
 		idle.isSynced.Store(true)
 		results := []error{first, errSecond}
 		observeSource(idle, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) {
@@ -32,14 +33,13 @@ func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 }
 
 func TestAWriteEndsTheBackoff(t *testing.T) {
-	idle := &informer{cluster: &cluster{policy: policy{timing: watchTiming{tick: time.Millisecond}}}}
+	idle := idleInformer()
+	idle.group.timing.tick = time.Millisecond
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	go func() {
 		for ctx.Err() == nil {
-			idle.mu.Lock()
-			idle.highestWritten++
-			idle.mu.Unlock()
+			idle.writes.(*fakeWrites).written.Add(1)
 		}
 	}()
 	idle.awaitWrite(ctx, time.Hour)

@@ -7,10 +7,8 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -34,11 +32,9 @@ const (
 // relay_list.go and relay_watch.go handle the two kinds of request.
 type relay struct {
 	informer *informer
+	owner    *relays
 	key      relayKey
 	mirror   mirror
-
-	isDormant   atomic.Bool
-	isForgotten atomic.Bool
 
 	mu sync.Mutex
 	// requests counts the reflector's requests, so that the end of one can't affect the next.
@@ -56,6 +52,9 @@ type relayKey struct {
 
 // relays has those of one rest.Config.
 type relays struct {
+	group *group
+	// newInformer returns one that is yet to be followed.
+	newInformer func(listed target, isExempt bool) *informer
 	// client sends renewals and audits. The headers of a reflector's request have a token that may have expired by then.
 	client *http.Client
 
@@ -63,9 +62,11 @@ type relays struct {
 	byKey map[relayKey]*relay
 }
 
-// relay returns false for a request that isn't a reflector's, or that we can't follow.
-func (t *transport) relay(request *http.Request, listed target) (*http.Response, bool, error) {
-	if t.cluster.relays == nil || request.Method != http.MethodGet || listed.name != "" || !isReadable(request) {
+// roundTrip returns false for a request that isn't a reflector's, or that we can't follow.
+func (all *relays) roundTrip(
+	request *http.Request, listed target, next http.RoundTripper,
+) (*http.Response, bool, error) {
+	if request.Method != http.MethodGet || listed.name != "" || !isReadable(request) {
 		return nil, false, nil
 	}
 	query := request.URL.Query()
@@ -75,11 +76,11 @@ func (t *transport) relay(request *http.Request, listed target) (*http.Response,
 		return nil, false, nil
 	}
 	resumes := options.Watch && (options.SendInitialEvents == nil || !*options.SendInitialEvents)
-	found := t.cluster.relayFor(key, listed, query, resumes)
+	found := all.relayFor(key, listed, query, resumes)
 	if found == nil {
 		return nil, false, nil
 	}
-	sent := &exchange{transport: t, request: request, number: found.begin(resumes, options.Continue != "")}
+	sent := &exchange{owner: all, next: next, request: request, number: found.begin(resumes, options.Continue != "")}
 	if resumes && !found.canResume(options.ResourceVersion) {
 		found.end(sent.number, 0)
 		return nil, false, nil
@@ -108,8 +109,7 @@ func collectionOf(path string, query url.Values) string {
 }
 
 // relayFor returns nil for a watch that resumes from a list that we haven't seen.
-func (c *cluster) relayFor(key relayKey, listed target, query url.Values, resumes bool) *relay {
-	all := c.relays
+func (all *relays) relayFor(key relayKey, listed target, query url.Values, resumes bool) *relay {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if found := all.byKey[key]; found != nil {
@@ -118,7 +118,7 @@ func (c *cluster) relayFor(key relayKey, listed target, query url.Values, resume
 	if resumes {
 		for _, other := range all.byKey {
 			if other.key.reflector == key.reflector && other.abandonList() {
-				c.logger.Error(nil, "Informer lists and watches different objects, so its cache can't be right",
+				all.group.logger.Error(nil, "Informer lists and watches different objects, so its cache can't be right",
 					"list", other.key.collection, "watch", key.collection,
 					"remedy", "Give its ListFunc and WatchFunc the same resource, namespace and selectors.")
 			}
@@ -126,20 +126,14 @@ func (c *cluster) relayFor(key relayKey, listed target, query url.Values, resume
 		return nil
 	}
 	// Audits would take the objects of other shards for lost events.
-	followed := &informer{cluster: c, kind: listed.GroupResource().String(), isExempt: query.Has("shardSelector")}
-	for kind := range c.exempt {
-		plural, _ := meta.UnsafeGuessKindToResource(kind.WithVersion(listed.Version))
-		followed.isExempt = followed.isExempt || plural == listed.GroupVersionResource
-	}
-	followed.relay = &relay{informer: followed, key: key, mirror: mirror{informer: followed}}
-	followed.source = &observedSource{informer: followed, next: followed.relay}
-	followed.audit = newAudit(followed)
-	followed.register()
+	created := &relay{informer: all.newInformer(listed, query.Has("shardSelector")), owner: all, key: key}
+	created.mirror.informer = created.informer
+	created.informer.followMirror(&created.mirror, &created.mirror, created)
 	if all.byKey == nil {
 		all.byKey = map[relayKey]*relay{}
 	}
-	all.byKey[key] = followed.relay
-	return followed.relay
+	all.byKey[key] = created
+	return created
 }
 
 // begin returns the number of the request, and draws the conclusion about the list before it.
@@ -149,7 +143,7 @@ func (r *relay) begin(resumes, continues bool) int {
 	if r.idle != nil {
 		r.idle.Stop()
 	}
-	wasDormant := r.isDormant.Swap(false)
+	wasDormant := r.informer.isDormant.Swap(false)
 	if resumes {
 		r.mirror.acceptList()
 	} else if r.awaitsReaction && !continues && !wasDormant {
@@ -177,13 +171,13 @@ func (r *relay) canResume(version string) bool {
 func (r *relay) abandonList() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.awaitsReaction && !r.isDormant.Swap(true)
+	return r.awaitsReaction && !r.informer.isDormant.Swap(true)
 }
 
 // end is for the end of a request. Unless another one follows within the limit, the reflector has stopped.
 func (r *relay) end(number int, limit time.Duration) {
 	r.after(number, limit, func() {
-		r.isDormant.Store(true)
+		r.informer.isDormant.Store(true)
 		go r.after(number, forgottenAfter, r.forget)
 	})
 }
@@ -205,18 +199,13 @@ func (r *relay) after(number int, delay time.Duration, do func()) {
 }
 
 func (r *relay) forget() {
-	r.isForgotten.Store(true)
+	r.mirror.isForgotten.Store(true)
 	r.informer.poller.wake()
 	// relayFor takes both mutexes in the other order.
 	go func() {
-		all := r.informer.cluster.relays
+		all := r.owner
 		all.mu.Lock()
 		defer all.mu.Unlock()
 		delete(all.byKey, r.key)
 	}()
-}
-
-// isHidden is false for nil.
-func (r *relay) isHidden() bool {
-	return r != nil && r.isDormant.Load()
 }

@@ -14,9 +14,10 @@ import (
 
 // exchange is one request of a relayed reflector. It reaches the relay's own List and Watch through their context.
 type exchange struct {
-	transport *transport
-	request   *http.Request
-	number    int
+	owner   *relays
+	next    http.RoundTripper
+	request *http.Request
+	number  int
 	// answers receives what the API server has answered, so that client-go can deal with any failure as it always does.
 	answers chan answered
 }
@@ -40,28 +41,16 @@ func (e *exchange) send(ctx context.Context, options metav1.ListOptions) (*http.
 	sent := ctx.Value(callKey{}).(*call)
 	if sent.isRenewal {
 		request.Header.Del("Authorization")
-		response, err := e.transport.cluster.relays.client.Transport.RoundTrip(request)
+		response, err := e.owner.client.Transport.RoundTrip(request)
 		return response, errorIn(request, response, err)
 	}
-	response, err := e.transport.sendForInformer(request, sent)
+	response, err := sent.roundTrip(request, e.owner.group, e.next)
 	failed := errorIn(request, response, err)
 	// If only the package has canceled the request, a renewal has taken its place.
 	if isReplaced := ctx.Err() != nil && e.request.Context().Err() == nil; failed != nil && !isReplaced {
 		e.answers <- answered{response, err}
 	}
 	return response, failed
-}
-
-// errorIn returns what client-go's REST client would.
-func errorIn(request *http.Request, response *http.Response, err error) error {
-	switch {
-	case err != nil:
-		return &url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}
-	case response.StatusCode != http.StatusOK:
-		return errorOf(response)
-	default:
-		return nil
-	}
 }
 
 // withOptions sets the options that the package changes, and keeps any that this version of client-go may have added.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
@@ -16,7 +17,8 @@ import (
 // mirror stands in for a relayed informer and its store. It has the key and version of each object that the reflector
 // has accepted, so a list or an event only counts once the reflector has come back for more.
 type mirror struct {
-	informer *informer
+	informer    *informer
+	isForgotten atomic.Bool
 
 	mu      sync.Mutex
 	version string
@@ -81,7 +83,7 @@ func (m *mirror) apply(kind watch.EventType, object metav1.Object, isListing boo
 }
 
 func (m *mirror) IsStopped() bool {
-	return m.informer.relay.isForgotten.Load()
+	return m.isForgotten.Load()
 }
 
 func (m *mirror) HasSynced() bool {

@@ -56,11 +56,6 @@ func (r *relay) watch(sent *exchange, options metav1.ListOptions) (*http.Respons
 	return found.response, nil
 }
 
-func jsonResponse(request *http.Request, status int) *http.Response {
-	header := http.Header{contentType: {runtime.ContentTypeJSON}}
-	return &http.Response{StatusCode: status, Header: header, Body: http.NoBody, Request: request}
-}
-
 // watchBody is what client-go takes for the response to its watch. Each Read returns bytes of only one event.
 type watchBody struct {
 	relay      *relay
@@ -146,7 +141,7 @@ func (b *watchBody) Close() error {
 		return nil
 	}
 	// A reflector that closes a working watch has most likely stopped.
-	limit := b.relay.informer.cluster.timing.settle
+	limit := b.relay.informer.group.timing.settle
 	if b.hasEnded.Load() && b.lifetime.Err() == nil {
 		limit = dormantAfter
 	}

@@ -98,16 +98,6 @@ func (p *progress) isAfterList(stored uint64) bool {
 	return parseVersion(p.listed) <= stored && stored <= parseVersion(p.version)
 }
 
-// noteRelisted gives up the writes before a consistent list, once the store has taken it in. One that the store still
-// lacks then will never come, as after a restore of etcd. The caller holds the mutex.
-func (i *informer) noteRelisted() {
-	askedAt, isPending := i.progress.lastRelist()
-	if !isPending && askedAt.After(i.listedUntil) && i.progress.isAfterList(i.version) {
-		i.listedUntil = askedAt
-		i.highestWritten = min(i.highestWritten, i.version)
-	}
-}
-
 // relist looks for proof that the cache is stale, and returns true if it has told client-go to list.
 func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
 	informer := w.informer
@@ -131,4 +121,12 @@ func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
 	informer.count(watchRestarts, restartRelist, purposeCache)
 	w.sendError(ctx, errRelist)
 	return true
+}
+
+// relistedSince returns when the package last asked for a list, once a store with this version has taken that in.
+func (i *informer) relistedSince(stored uint64) time.Time {
+	if askedAt, isPending := i.progress.lastRelist(); !isPending && i.progress.isAfterList(stored) {
+		return askedAt
+	}
+	return time.Time{}
 }

@@ -82,7 +82,7 @@ type replacement struct {
 
 // renew starts a renewal from the version in the options. The replacement ends with cancel too.
 func (s *observedSource) renew(ctx context.Context, options metav1.ListOptions) *renewal {
-	started := &renewal{source: s, timing: s.informer.cluster.timing, options: options, result: make(chan replacement, 1)}
+	started := &renewal{source: s, timing: s.informer.group.timing, options: options, result: make(chan replacement, 1)}
 	ctx, started.cancel = context.WithCancel(ctx)
 	go func() { started.result <- started.run(ctx) }()
 	return started
@@ -182,7 +182,7 @@ func (i *informer) claimConnectionOf(dead *call) bool {
 	if connection == nil {
 		return false
 	}
-	before := i.cluster.root().retiredConnection.Swap(connection)
+	before := i.group.root().retiredConnection.Swap(connection)
 	if before != nil && *before == *connection {
 		return false
 	}

@@ -30,19 +30,19 @@ func (s *scriptedWatch) accept() *scriptedWatch {
 
 // script plays the API server for one watch of client-go.
 type script struct {
-	*operator
+	*tester
 	informer *informer
 	requests chan *scriptedWatch
 	opened   chan watch.Interface
 }
 
 func startScript(t *testing.T, timing watchTiming, options metav1.ListOptions, prepare func(*informer)) *script {
-	s := &script{operator: &operator{T: t}, informer: idleInformer()}
+	s := &script{tester: &tester{T: t}, informer: idleInformer()}
 	s.requests = make(chan *scriptedWatch, 1000)
 	s.opened = make(chan watch.Interface, 1)
-	s.informer.cluster.timing = timing
-	s.informer.cluster.renews = true
-	s.informer.cluster.logger = s.logger()
+	s.informer.group.timing = timing
+	s.informer.group.renews = true
+	s.informer.group.logger = s.logger()
 	s.informer.isFollowed.Store(true)
 	s.informer.progress.endList("10", time.Now())
 	ctx, cancel := context.WithCancel(context.Background())
@@ -134,7 +134,7 @@ func TestAQuietWatchOutlastsARenewalThatFailsOrIsLate(t *testing.T) {
 			each.then(s, trial)
 			receive(t, s.requests)
 			s.expectDelivery(old, "11", out)
-			expectReason(t, s.informer, time.Now(), "")
+			requireReason(t, s.informer, time.Now(), "")
 		})
 	}
 }
@@ -157,17 +157,17 @@ func TestAQuietWatchIsStalledWhileRenewalsCannotReachTheServer(t *testing.T) {
 	for failed, wanted := range map[string]string{reasonUnreachable: reasonUnreachable, reasonForbidden: ""} {
 		now := time.Now()
 		source := idleSource(now, watch.NewFake())
-		source.informer.cluster.renews = false
+		source.informer.group.renews = false
 		planned := source.planWatch(metav1.ListOptions{ResourceVersion: "10"}, now.Add(-time.Hour))
 		planned.events = make(chan watch.Event)
 		for _, at := range []time.Time{now.Add(-2 * time.Minute), now} {
 			planned.endRenewal(context.Background(), replacement{failed: failure{reason: failed}}, at)
 			planned.tick(context.Background(), at)
 		}
-		expectReason(t, source.informer, now, wanted)
+		requireReason(t, source.informer, now, wanted)
 		planned.endRenewal(context.Background(), replacement{failed: failure{label: labelExpired}}, now)
 		planned.tick(context.Background(), now)
-		expectReason(t, source.informer, now, "")
+		requireReason(t, source.informer, now, "")
 	}
 }
 
@@ -216,7 +216,7 @@ func TestTwoDeadTrialsProveSilenceExceptOnAMock(t *testing.T) {
 		for range 4 {
 			trial = receive(t, s.requests)
 		}
-		expectReason(t, s.informer, time.Now(), expected)
+		requireReason(t, s.informer, time.Now(), expected)
 		// The third trial has time to deliver, however late it is.
 		s.expectDelivery(trial.accept(), "11", out)
 	}

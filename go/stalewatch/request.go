@@ -30,7 +30,7 @@ func (s *observedSource) send(ctx context.Context, options metav1.ListOptions, s
 		inner, err := observeCall(sent.lifetime, sent, options, s.next.WatchWithContext)
 		if request.err = err; err == nil {
 			request.events = inner.ResultChan()
-			context.AfterFunc(sent.lifetime, func() { stopAndDrain(inner, s.informer.cluster.timing.settle) })
+			context.AfterFunc(sent.lifetime, func() { stopAndDrain(inner, s.informer.group.timing.settle) })
 		}
 		close(request.answered)
 	}()

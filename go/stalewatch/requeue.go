@@ -3,27 +3,13 @@
 package stalewatch
 
 import (
-	"context"
 	"sync"
 	"time"
 	"unicode/utf8"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
-
-// RequeueAfter returns a result that requeues the object, and gives its interval a name in metrics and traces, such as
-// "DriftCheck". ctx is that of the reconcile.
-//
-// A plain RequeueAfter counts under the name of its range, such as "UpTo1m". So do the names of a controller after its
-// first 32.
-func RequeueAfter(ctx context.Context, interval string, after time.Duration) reconcile.Result {
-	if current := runFrom(ctx); current != nil {
-		current.nameInterval(after, interval)
-	}
-	return reconcile.Result{RequeueAfter: after}
-}
 
 const maxNamedIntervals = 32
 
@@ -110,6 +96,9 @@ func (i *intervals) start(name string, after time.Duration, remaining timer) *re
 func (i *intervals) createCounters(name string) *intervalSeries {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	if i.series == nil {
+		i.series = map[string]*intervalSeries{}
+	}
 	series := i.series[name]
 	if series == nil {
 		series = &intervalSeries{
@@ -122,6 +111,14 @@ func (i *intervals) createCounters(name string) *intervalSeries {
 		i.series[name] = series
 	}
 	return series
+}
+
+// createRanges does so for the intervals of plain requeues.
+func (i *intervals) createRanges() {
+	for _, each := range ranges {
+		i.createCounters(each.name)
+	}
+	i.createCounters(lastRange)
 }
 
 func (i *intervals) allows(name string) bool {

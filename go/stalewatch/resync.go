@@ -3,7 +3,6 @@
 package stalewatch
 
 import (
-	"context"
 	"maps"
 	"math/bits"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 // resyncEstimate predicts what a resync costs one controller, long before the first one comes. A resync reconciles
@@ -22,8 +20,8 @@ import (
 // A request does not name the type of its object, and a predicate may select only a few of the cached objects. So the
 // estimate remembers the requests that it has seen, for as long as a cache has an object of that name.
 type resyncEstimate struct {
-	mu      sync.Mutex
-	cluster *cluster
+	mu    sync.Mutex
+	group *group
 	// last has the duration of the last reconcile of each object.
 	last durations
 	// kept is the size of last after deleted objects were last removed from it.
@@ -56,21 +54,13 @@ type estimated struct {
 	sources sources
 }
 
-// begin is for the start of a reconcile. Requests of other types than reconcile.Request name no object, and get no
-// estimate.
-func (e *resyncEstimate) begin(ctx context.Context, controller string, req any) estimated {
-	request, isNamed := req.(reconcile.Request)
-	if !isNamed {
-		return estimated{}
-	}
-	name := request.NamespacedName
+// begin is for the start of a reconcile. It takes the informers of the manager, and the name of the object.
+func (e *resyncEstimate) begin(of *group, controller string, name types.NamespacedName) estimated {
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.cluster == nil {
-		if e.cluster = clusterFrom(ctx); e.cluster == nil {
-			return estimated{}
-		}
+	if e.group == nil {
+		e.group = of
 		e.since = time.Now()
 		e.last = durations{}
 		e.votes = map[schema.GroupResource]int{}
@@ -161,7 +151,7 @@ type durations = map[types.NamespacedName]*lastReconcile
 func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupResource]durations, isRead bool) {
 	byType = map[schema.GroupResource]durations{}
 	for _, each := range caches {
-		keys, isRead := readBehind(&each.storeLock, scrapeLimit, each.store().ListKeys)
+		keys, isRead := each.keys()
 		if !isRead {
 			return nil, false
 		}
@@ -199,7 +189,7 @@ func (e *resyncEstimate) cost() (resyncCost, bool) {
 func (e *resyncEstimate) caches() []*informer {
 	var found []*informer
 	for _, each := range allInformers.list() {
-		if each.cluster == e.cluster && each.scope.Load() != nil && !each.isDead() {
+		if each.group == e.group && each.scope.Load() != nil && !each.isDead() {
 			found = append(found, each)
 		}
 	}

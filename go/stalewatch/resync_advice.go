@@ -23,18 +23,19 @@ var (
 		[]string{"controller"}, nil)
 	recommendedSeconds = prometheus.NewDesc("stalewatch_sync_period_recommended_seconds",
 		"Recommended sync period. Absent without enough data, or if no period would help.", []string{"controller"}, nil)
-
-	resyncCollector = collector{
-		[]*prometheus.Desc{estimatedObjects, estimatedReconciles, estimatedSeconds, recommendedSeconds}, collectResyncs,
-	}
 )
+
+func init() {
+	addCollector(collectPeriods, syncPeriod)
+	addCollector(collectResyncs, estimatedObjects, estimatedReconciles, estimatedSeconds, recommendedSeconds)
+}
 
 // resyncEstimates maps the name of a controller to the *resyncEstimate of the last gate with that name.
 var resyncEstimates sync.Map
 
 // periodSetting identifies the controllers that share a period. A type with another period has a setting of its own.
 type periodSetting struct {
-	cluster *cluster
+	group   *group
 	seconds float64
 }
 
@@ -87,12 +88,12 @@ type workload struct {
 
 	// reconciles is the number per period, which exceeds Objects if the controller owns or watches other types.
 	reconciles   float64
-	cluster      *cluster
+	group        *group
 	dropsResyncs bool
 }
 
 func (w workload) setting() periodSetting {
-	return periodSetting{w.cluster, w.SyncPeriodSeconds}
+	return periodSetting{w.group, w.SyncPeriodSeconds}
 }
 
 // periodsUntilResync is certain to have a resync: controller-runtime skips the first, and adds up to a tenth.
@@ -135,7 +136,7 @@ func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
 		return workload{}, false
 	}
 	history := now.Sub(e.since).Seconds()
-	period := e.period(e.cluster).Seconds()
+	period := e.period(e.group).Seconds()
 	// The first list takes the place of the first resync, which controller-runtime skips.
 	rounds := 1.0
 	if period > 0 {
@@ -150,7 +151,7 @@ func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
 		SyncPeriodSeconds: period,
 		HistorySeconds:    history,
 		reconciles:        float64(cost.reconciles),
-		cluster:           e.cluster,
+		group:             e.group,
 		dropsResyncs:      e.dropsResyncs(cost.objects, history, period),
 	}, true
 }

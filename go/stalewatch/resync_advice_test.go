@@ -3,7 +3,9 @@
 package stalewatch
 
 import (
+	"encoding/json"
 	"maps"
+	"os"
 	"testing"
 	"time"
 )
@@ -13,7 +15,7 @@ func TestControllersWithOneSettingGetOnePeriod(t *testing.T) {
 		"heavy":   {Objects: 100, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60},
 		"light":   {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60},
 		"own":     {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 30},
-		"remote":  {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, cluster: &cluster{}},
+		"remote":  {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, group: &group{}},
 		"dropped": {Objects: 900, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, dropsResyncs: true},
 	})
 	expected := map[string]float64{"heavy": 600, "light": 600, "own": 30, "remote": 60}
@@ -34,6 +36,25 @@ func TestResyncsAreDroppedOnlyIfFreeWorkersGetNone(t *testing.T) {
 		}
 		if isDropping := estimate.dropsResyncs(200, 70, 30); isDropping != (name == "dropped") {
 			t.Errorf("%s: %v", name, isDropping)
+		}
+	}
+}
+
+func TestRecommendedPeriodsAreThoseOfTune(t *testing.T) {
+	text, err := os.ReadFile("../../testdata/recommended-periods.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		workload
+		RecommendedSeconds float64
+	}
+	if err := json.Unmarshal(text, &cases); err != nil || len(cases) == 0 {
+		t.Fatal("no cases: ", err)
+	}
+	for _, each := range cases {
+		if actual := each.recommendedPeriod(); actual != each.RecommendedSeconds {
+			t.Errorf("%+v: %v", each, actual)
 		}
 	}
 }

@@ -4,15 +4,14 @@ package stalewatch
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"os"
 	"strconv"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -33,6 +32,14 @@ func secret(name string) *corev1.Secret {
 // startWith caches ConfigMaps and Secrets.
 func startWith(t *testing.T, existing ...client.Object) *operator {
 	return start(t, setup{existing: existing, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}})
+}
+
+func (o *operator) estimate() *resyncEstimate {
+	return pointerAt[resyncEstimate](o.gate.core, "resyncs")
+}
+
+func (o *operator) beginEstimate(name string) estimated {
+	return o.estimate().begin(clusterOf(o.manager).group, o.name, o.request(name).NamespacedName)
 }
 
 func (o *operator) reconcileEach(names ...string) {
@@ -58,7 +65,7 @@ func TestAResyncHasTheObjectsThatWereReconciledAndStillExist(t *testing.T) {
 
 	o.reconcileEach("a", "b", "c", "a")
 	o.expectMetric(3, objectsMetric)
-	o.eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*hour })
+	o.eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*3600 })
 	// That name is for a measured count, which only the TypeScript library has.
 	o.expectMetric(-1, "stalewatch_sync_period_objects")
 
@@ -117,10 +124,9 @@ func TestADeletedNamesakeLeavesItsObject(t *testing.T) {
 func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 	o := startWith(t, configMap("a"), configMap("b"))
 	o.reconcileEach("a", "b")
-	estimate := &o.gate.resyncs
+	estimate := o.estimate()
 	took := func(name string, duration time.Duration, err error) {
-		estimate.running++
-		estimate.record(estimated{isCounted: true, added: o.request(name).NamespacedName}, duration, err)
+		estimate.record(o.beginEstimate(name), duration, err)
 	}
 	took("a", 100*time.Second, errors.New("failed"))
 	took("a", time.Second, nil)
@@ -129,7 +135,7 @@ func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 
 	for period, changeLoad := range map[time.Duration]float64{time.Hour: 0.1, 0: 0.1, 100 * time.Second: 0.064} {
 		o.informer().syncPeriod = period
-		measured, _ := estimate.workload(estimate.since.Add(1000 * time.Second))
+		measured, _ := estimate.workload(pointerAt[time.Time](estimate, "since").Add(1000 * time.Second))
 		if measured.ChangeLoad < changeLoad || measured.ChangeLoad > changeLoad+0.01 || measured.ErrorShare != 0.2 {
 			t.Errorf("at a period of %v: %+v, expected a load of %v", period, measured, changeLoad)
 		}
@@ -138,12 +144,12 @@ func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 
 func TestTheEstimateCountsTheWorkersThatRunAtOnce(t *testing.T) {
 	o := startWith(t, configMap("owner"))
-	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-		o.gate.resyncs.record(o.gate.resyncs.begin(ctx, o.name, o.request("second")), 0, nil)
-		o.gate.resyncs.record(o.gate.resyncs.begin(ctx, o.name, o.request("third")), 0, nil)
+	o.reconcile(func(context.Context) (reconcile.Result, error) {
+		o.estimate().record(o.beginEstimate("second"), 0, nil)
+		o.estimate().record(o.beginEstimate("third"), 0, nil)
 		return reconcile.Result{}, nil
 	})
-	if measured, _ := o.gate.resyncs.workload(time.Now()); measured.Workers != 2 {
+	if measured, _ := o.estimate().workload(time.Now()); measured.Workers != 2 {
 		t.Errorf("%v workers, expected 2", measured.Workers)
 	}
 }
@@ -151,31 +157,14 @@ func TestTheEstimateCountsTheWorkersThatRunAtOnce(t *testing.T) {
 func TestDeletedObjectsAreForgottenWithoutAScrape(t *testing.T) {
 	o := startWith(t, configMap("a"))
 	o.reconcileEach("a")
-	estimate := &o.gate.resyncs
-	for number := range 10 * minKept {
-		estimate.record(estimated{isCounted: true, added: o.request(strconv.Itoa(number)).NamespacedName}, 0, nil)
-		if len(estimate.last) > 2*minKept {
-			t.Fatalf("%d objects are remembered", len(estimate.last))
+	estimate := o.estimate()
+	for number := range 10_000 {
+		begun := o.beginEstimate("deleted")
+		*pointerAt[types.NamespacedName](&begun, "added") = o.request(strconv.Itoa(number)).NamespacedName
+		estimate.record(begun, 0, nil)
+		if count := fieldAt(estimate, "last").Len(); count > 2000 {
+			t.Fatalf("%d objects are remembered", count)
 		}
 	}
 	o.expectMetric(1, objectsMetric)
-}
-
-func TestRecommendedPeriodsAreThoseOfTune(t *testing.T) {
-	text, err := os.ReadFile("testdata/recommended-periods.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var cases []struct {
-		workload
-		RecommendedSeconds float64
-	}
-	if err := json.Unmarshal(text, &cases); err != nil || len(cases) == 0 {
-		t.Fatal("no cases: ", err)
-	}
-	for _, each := range cases {
-		if actual := each.recommendedPeriod(); actual != each.RecommendedSeconds {
-			t.Errorf("%+v: %v", each, actual)
-		}
-	}
 }

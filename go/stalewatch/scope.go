@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"path"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,7 +17,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Every type supports these field selectors.
+const (
+	nameField      = "metadata.name"
+	namespaceField = "metadata.namespace"
 )
 
 // target is what the path of a request names.
@@ -67,8 +73,8 @@ type scope struct {
 }
 
 // parseScope reads the URL of a list or a watch, which has the result of all options of the cache.
-func (c *cluster) parseScope(address *url.URL) (*scope, error) {
-	watched, ok := parseTarget(strings.TrimPrefix(address.Path, c.pathPrefix))
+func parseScope(address *url.URL, pathPrefix string) (*scope, error) {
+	watched, ok := parseTarget(strings.TrimPrefix(address.Path, pathPrefix))
 	if !ok {
 		return nil, fmt.Errorf("the path %s names no resource", address.Path)
 	}
@@ -116,7 +122,7 @@ func (s *scope) matches(object metav1.Object) match {
 }
 
 // matchesContent is not certain if the object lacks a selected field. The API server derives some from others.
-func (s *scope) matchesContent(object client.Object) match {
+func (s *scope) matchesContent(object apiObject) match {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
 		return possibleMatch
@@ -152,4 +158,37 @@ func fieldOf(object metav1.Object, content map[string]any, field string) (text s
 		// This one is left out until a Pod is scheduled, and is the usual selector of a node's agent.
 		return "", content != nil && field == "spec.nodeName"
 	}
+}
+
+// isFiltered is true if etcd has to read more objects than a list returns. It can't apply selectors, unless they name a
+// single object.
+func (s *scope) isFiltered() bool {
+	_, namesOne := s.fields.RequiresExactMatch(nameField)
+	isOneLookup := namesOne && s.namespace != ""
+	return (!s.labels.Empty() || !s.fields.Empty()) && !isOneLookup
+}
+
+// with keeps the selectors, because they decide whether an object belongs in the cache, and a permission can depend on
+// them. It leaves a field alone that they already fix.
+func (s *scope) with(field, value string) *scope {
+	if _, isFixed := s.fields.RequiresExactMatch(field); isFixed {
+		return s
+	}
+	narrowed := *s
+	narrowed.fields = fields.OneTermEqualSelector(field, value)
+	if !s.fields.Empty() {
+		narrowed.fields = fields.AndSelectors(s.fields, narrowed.fields)
+	}
+	return &narrowed
+}
+
+func (s *scope) collectionPath() string {
+	root := path.Join("/apis", s.Group, s.Version)
+	if s.Group == "" {
+		root = path.Join("/api", s.Version)
+	}
+	if s.namespace == "" {
+		return path.Join(root, s.Resource)
+	}
+	return path.Join(root, "namespaces", s.namespace, s.Resource)
 }

@@ -29,7 +29,7 @@ func NewCache(mgr manager.Manager, name string, config *rest.Config, options cac
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cache %q: %w", name, err)
 	}
-	return covered.wrapNewCache(nil)(config, options)
+	return wrapNewCache(covered, nil)(config, options)
 }
 
 // NewCluster is cluster.New for a manager from [NewManager]. The cluster's watches heal with the manager's [Settings],
@@ -46,8 +46,8 @@ func NewCluster(
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cluster %q: %w", name, err)
 	}
-	covered.noteDisabled(options.Client.Cache)
-	options.NewCache = covered.wrapNewCache(options.NewCache)
+	noteDisabled(covered, options.Client.Cache)
+	options.NewCache = wrapNewCache(covered, options.NewCache)
 	options.HTTPClient = covered.wrapClient(options.HTTPClient)
 	options.Client.HTTPClient = covered.wrapClient(options.Client.HTTPClient)
 	created, err := ctrlcluster.New(config, func(given *ctrlcluster.Options) { *given = options })
@@ -68,12 +68,5 @@ func coverFurther(
 	if home == nil {
 		return nil, nil, errors.New("pass the manager that stalewatch.NewManager has returned")
 	}
-	covered, config, err := cover(name, config, options, home.policy)
-	if err != nil {
-		return nil, nil, err
-	}
-	covered.home = home
-	options.HTTPClient = covered.wrapClient(options.HTTPClient)
-	covered.logger = home.logger.WithValues("name", name)
-	return covered, config, nil
+	return cover(name, config, options, home.furtherPolicy(), home)
 }

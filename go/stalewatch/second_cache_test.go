@@ -66,8 +66,11 @@ func TestTheTransportOfAManagerIsWrappedOnce(t *testing.T) {
 	o := start(t, setup{})
 	home := clusterOf(o.manager)
 	own := o.manager.GetHTTPClient().Transport
-	same := &cluster{home: home, host: home.host}
-	if remote := (&cluster{home: home}); same.wrapTransport(own) != own || remote.wrapTransport(own) == own {
+	isWrapped := func(host string) bool {
+		further := &cluster{group: &group{home: home.group, host: host}}
+		return further.wrapClient(&http.Client{Transport: own}).Transport != own
+	}
+	if isWrapped(home.host) || !isWrapped("remote") {
 		t.Error("only another cluster needs its own transport")
 	}
 }

@@ -2,11 +2,7 @@
 
 package stalewatch
 
-import (
-	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
-)
+import "time"
 
 // This file is for a controller that lacks the queue of Gate.Options. It calls Reconcile for an object that must wait,
 // and the gate has to return some result.
@@ -42,14 +38,14 @@ func (b *backoff) skip() (isAttempt bool) {
 }
 
 // resultOfSkip drops no RequeueAfter: the reconcile that follows the wait asks for its own.
-func (g *Gate[request]) resultOfSkip(req request) reconcile.Result {
+func (g *gate[request]) resultOfSkip(req request) gateResult {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if state := g.objects[req]; state != nil && state.retries.skip() {
-		return reconcile.Result{Requeue: true}
+		return gateResult{Requeue: true}
 	}
 	if !g.isSource {
-		return reconcile.Result{RequeueAfter: pollInterval}
+		return gateResult{RequeueAfter: pollInterval}
 	}
-	return reconcile.Result{}
+	return gateResult{}
 }

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // observedSource passes on the lists and watches of an informer. controller-runtime tells NewInformer neither the
@@ -41,7 +40,7 @@ func observeSource(informer *informer, source toolscache.ListerWatcher) toolscac
 	if !hasContext {
 		next = sourceWithoutContext{source}
 	}
-	dropsContext := !hasContext || informer.cluster.relays != nil
+	dropsContext := !hasContext || !informer.group.hasManager
 	informer.source = &observedSource{informer: informer, next: next, dropsContext: dropsContext}
 	return toListWatch(informer.source)
 }
@@ -55,8 +54,8 @@ func (s *observedSource) revealScope() {
 	options := metav1.ListOptions{ResourceVersion: scopeOnlyVersion}
 	events, err := observeCall(context.Background(), &call{informer: s.informer}, options, s.next.WatchWithContext)
 	if err != nil {
-		log.Log.Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
-			"let NewInformer use the ListerWatcher that it gets", "type", s.informer.kind)
+		s.informer.logger().Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
+			"let NewInformer use the ListerWatcher that it gets")
 		return
 	}
 	events.Stop()
@@ -152,12 +151,11 @@ func observeCall[result any](
 
 func (i *informer) logUnseenRequests() {
 	const problem = "No reconcile waits for an informer, because Stalewatch does not see its requests: "
-	if i.cluster.relays != nil {
+	if !i.group.hasManager {
 		i.logger().Error(nil, problem+"build its client from the wrapped rest.Config, and pass on its ListOptions")
 		return
 	}
-	log.Log.Error(nil, problem+"create the cache with the rest.Config and the HTTPClient that NewCache gets",
-		"type", i.kind)
+	i.logger().Error(nil, problem+"create the cache with the rest.Config and the HTTPClient that NewCache gets")
 }
 
 // callKey is the usual mark: a value in the context of the request.
@@ -187,12 +185,12 @@ func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
 }
 
 // senderOf returns the informer's call that has sent a GET, or nil. It also returns the request to pass on.
-func (c *cluster) senderOf(request *http.Request) (*call, *http.Request) {
+func (g *group) senderOf(request *http.Request) (*call, *http.Request) {
 	query := request.URL.Query()
 	found, _ := pageSizeMarks.Load(query.Get("limit"))
 	mark, ok := found.(pageSizeMark)
-	if !ok || mark.call.informer.cluster.root() != c.root() {
-		if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster.root() == c.root() {
+	if !ok || mark.call.informer.group.root() != g.root() {
+		if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.group.root() == g.root() {
 			return sender, request
 		}
 		return nil, request

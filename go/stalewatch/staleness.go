@@ -4,7 +4,7 @@ package stalewatch
 
 import "time"
 
-// staleness is what the program's own writes show about how far an informer is behind. The informer's mutex guards it.
+// staleness is what the program's own writes show about how far an informer is behind. The table's mutex guards it.
 type staleness struct {
 	// receivedUntil is the time of the newest write whose event has arrived.
 	receivedUntil time.Time
@@ -12,17 +12,6 @@ type staleness struct {
 	listedUntil    time.Time
 	highestWritten uint64
 	lateness       lateness
-	startedAt      time.Time
-	// version is that of the store at the last poll, and movedAt the time at which it has last changed.
-	version uint64
-	movedAt time.Time
-}
-
-func (s *staleness) noteVersion(version uint64, now time.Time) {
-	if version != s.version {
-		s.version = version
-		s.movedAt = now
-	}
 }
 
 // noteReceived counts only a write that has changed its object, and whose very result is in the store.
@@ -33,42 +22,34 @@ func (s *staleness) noteReceived(received *ownWrite, view cacheView) {
 	}
 }
 
-// cacheLag is the part of the evidence that comes from the program's writes.
-type cacheLag struct {
-	// hasWrites is false until the program has written something that concerns the cache.
-	hasWrites bool
-	// missing is the age of the oldest write that the store must receive.
-	missing time.Duration
-	// late is the last delay above the budget, for as long as lateness holds it.
-	late time.Duration
-	// unchanged is the time for which the version of the store has stood still.
-	unchanged time.Duration
-	// backlog is the time for which an event has been waiting between the watch and the store.
-	backlog time.Duration
-	// running is the time since the informer's first request.
-	running time.Duration
+// noteRelisted gives up the writes before a consistent list that the store has taken in. One that the store still lacks
+// then will never come, as after a restore of etcd.
+func (s *staleness) noteRelisted(askedAt time.Time, stored uint64) {
+	if askedAt.After(s.listedUntil) {
+		s.listedUntil = askedAt
+		s.highestWritten = min(s.highestWritten, stored)
+	}
 }
 
-func (i *informer) lag(now time.Time) cacheLag {
-	i.mu.Lock()
-	defer i.mu.Unlock()
+func (t *table) lastWritten() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.highestWritten
+}
+
+func (t *table) lag(now time.Time) cacheLag {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	var lag cacheLag
-	for _, writes := range i.writes {
+	for _, writes := range t.writes {
 		for _, write := range writes {
 			if write.isCertain {
 				lag.missing = max(lag.missing, now.Sub(write.since))
 			}
 		}
 	}
-	i.lateness.lagged(lag.missing, now)
-	lag.late = i.lateness.held(now)
-	if i.isSynced.Load() {
-		lag.backlog = max(i.backlog.age(i.polledAt), i.pressure.age())
-	}
-	lag.hasWrites = i.highestWritten > 0 || lag.missing > 0
-	if !i.startedAt.IsZero() {
-		lag.unchanged = now.Sub(i.movedAt)
-		lag.running = now.Sub(i.startedAt)
-	}
+	t.lateness.lagged(lag.missing, now)
+	lag.late = t.lateness.held(now)
+	lag.hasWrites = t.highestWritten > 0 || lag.missing > 0
 	return lag
 }

@@ -4,7 +4,6 @@ package stalewatch
 
 import (
 	"cmp"
-	"errors"
 	"time"
 )
 
@@ -89,43 +88,18 @@ func (e evidence) decide() (state, reason string) {
 	}
 }
 
-func (i *informer) evidence(now time.Time) evidence {
-	found := evidence{cacheLag: i.lag(now), handling: time.Duration(i.handlers.longestCall.Load())}
-	// Without a watch, it's normal for a write to be missing until the next list.
-	if i.isUnwatchable.Load() {
-		found.missing, found.late = 0, 0
-	}
-	i.health.addTo(&found, now)
-	i.progress.addTo(&found, now)
-	if blocked := i.storeLock.blockedFor(now); blocked >= stalledAfter {
-		found.failure = reasonStopped
-		found.failing = blocked
-	}
-	if found.running > stalledAfter && !i.hasSynced() {
-		found.unsynced = found.running
-		found.failure = i.health.lastReason()
-	}
-	return found
-}
-
-// logState writes one line for each change of the reason. Only poll calls it.
-func (i *informer) logState(now time.Time) {
-	found := i.evidence(now)
-	state, reason := found.decide()
-	scope := i.scope.Load()
-	if reason == i.loggedReason || scope == nil || i.isStopped.Load() || i.relay.isHidden() {
-		return
-	}
-	i.loggedReason = reason
-	logger := i.logger()
-	if state == stateOK {
-		logger.Info("Cache has recovered")
-		return
-	}
-	var err error
-	// The error of a decoder or of the storage can quote the object.
-	if found.message != "" && scope.Resource != "secrets" {
-		err = errors.New(found.message)
-	}
-	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", remedyOf(reason))
+// cacheLag is the part of the evidence that comes from the program's writes.
+type cacheLag struct {
+	// hasWrites is false until the program has written something that concerns the cache.
+	hasWrites bool
+	// missing is the age of the oldest write that the store must receive.
+	missing time.Duration
+	// late is the last delay above the budget, for as long as lateness holds it.
+	late time.Duration
+	// unchanged is the time for which the version of the store has stood still.
+	unchanged time.Duration
+	// backlog is the time for which an event has been waiting between the watch and the store.
+	backlog time.Duration
+	// running is the time since the informer's first request.
+	running time.Duration
 }

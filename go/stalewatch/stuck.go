@@ -6,8 +6,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // stuckAfter is the same limit as in tune and the TypeScript library.
@@ -67,7 +65,7 @@ func (r *runningReconciles) check() {
 	now := currentMoment()
 	// The logger that controller-runtime gives to a reconcile names its object.
 	for _, each := range r.takeStuck(now) {
-		log.FromContext(each.run).Error(nil, "Reconcile is stuck", "for", (now - each.since).Round(time.Second).String())
+		loggerFrom(each.run).Error(nil, "Reconcile is stuck", "for", (now - each.since).Round(time.Second).String())
 	}
 }
 

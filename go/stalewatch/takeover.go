@@ -6,8 +6,6 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"k8s.io/klog/v2"
 )
 
 // A standby's informers are already running if the program has called IndexField. Suppose that the leader creates a Job
@@ -24,7 +22,7 @@ type election struct {
 }
 
 // win may only be called once the process leads. It returns the same writes each time.
-func (e *election) win(home *cluster) []*ownWrite {
+func (e *election) win(home *group) []*ownWrite {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.hasWon {
@@ -32,10 +30,10 @@ func (e *election) win(home *cluster) []*ownWrite {
 	}
 	e.hasWon = true
 	for _, each := range allInformers.list() {
-		isRead := each.isReadLive == nil || !each.isReadLive.Load()
-		if each.cluster.ofManager() == home && each.receivesWrites() && isRead && !each.isUnwatchable.Load() {
-			rows := (&ownWrite{informer: each}).answer(unknownWrite(target{}))
-			each.requestLookups(rows)
+		own := tableOf(each)
+		if each.group.ofManager() == home && each.receivesWrites() && own.isRead() && !each.isUnwatchable.Load() {
+			rows := (&ownWrite{table: own}).answer(unknownWrite(target{}))
+			own.requestLookups(rows)
 			e.writes = append(e.writes, rows...)
 		}
 	}
@@ -48,34 +46,15 @@ func (e *election) isWon() bool {
 	return e.hasWon
 }
 
-// awaitEarlierLeaders blocks the first time that a worker calls it, and the others with it. It returns false if the
-// controller has stopped during the wait.
-func (g *Gate[request]) awaitEarlierLeaders() bool {
-	g.takeover.Do(func() {
-		home := g.cluster.Load()
-		if home == nil || home.election == nil || g.MeasureOnly {
-			return
-		}
-		// The manager starts its runnables all at once, so a controller can be faster than ours.
-		if !g.needsElection.Load() && !home.election.isWon() {
-			return
-		}
-		ctx := klog.NewContext(g.lifetime, home.logger.WithValues("controller", g.name))
-		for _, row := range home.election.win(home) {
-			g.isBehindLeader = g.isBehindLeader || !g.awaitSeen(ctx, row)
-		}
-	})
-	return !g.isBehindLeader
-}
-
-func (g *Gate[request]) awaitSeen(ctx context.Context, row *ownWrite) bool {
+// awaitSeen returns false if the context ends first.
+func (w *ownWrite) awaitSeen(ctx context.Context, controller string) bool {
 	slow := time.AfterFunc(readWaitLimit, func() {
-		klog.FromContext(ctx).Info("Waiting for a cache to receive the previous leader's writes",
-			"resource", resourceName(row.scope.GroupVersionResource))
+		loggerFrom(ctx).Info("Waiting for a cache to receive the previous leader's writes",
+			"resource", resourceName(w.scope.GroupVersionResource))
 	})
 	defer slow.Stop()
 	for {
-		changed := row.nextChange(func(w *ownWrite) bool { return w.state() < writeOverdue })
+		changed := w.nextChange(func(row *ownWrite) bool { return row.state() < writeOverdue })
 		if changed == nil {
 			break
 		}
@@ -85,6 +64,6 @@ func (g *Gate[request]) awaitSeen(ctx context.Context, row *ownWrite) bool {
 			return false
 		}
 	}
-	reportTimeout(ctx, g.name, row)
+	w.reportTimeout(ctx, controller)
 	return true
 }

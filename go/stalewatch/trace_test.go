@@ -2,78 +2,16 @@ package stalewatch
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"go.opentelemetry.io/otel/attribute"
-	"go.opentelemetry.io/otel/trace"
-	"go.opentelemetry.io/otel/trace/noop"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
-
-// spanRecorder spares the module a dependency on the SDK.
-type spanRecorder struct {
-	noop.TracerProvider
-	mu      sync.Mutex
-	started []*recordedSpan
-}
-
-type recordingTracer struct{ noop.Tracer }
-
-type recordedSpan struct {
-	noop.Span
-	context    trace.SpanContext
-	name       string
-	root       *recordedSpan
-	links      []trace.Link
-	attributes []attribute.KeyValue
-	hasEnded   bool
-	start      trace.SpanConfig
-	end        trace.SpanConfig
-}
-
-func (*spanRecorder) Tracer(string, ...trace.TracerOption) trace.Tracer {
-	return recordingTracer{}
-}
-
-func (recordingTracer) Start(ctx context.Context, name string, options ...trace.SpanStartOption) (context.Context, trace.Span) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	config := trace.NewSpanStartConfig(options...)
-	ids := trace.SpanContextConfig{TraceID: trace.TraceID{1}, TraceFlags: trace.FlagsSampled}
-	binary.BigEndian.PutUint64(ids.SpanID[:], uint64(len(spans.started)+1))
-	span := &recordedSpan{context: trace.NewSpanContext(ids), name: name, links: config.Links(), start: config}
-	span.root = span
-	if parent, ok := trace.SpanFromContext(ctx).(*recordedSpan); ok && !config.NewRoot() {
-		span.root = parent.root
-	}
-	spans.started = append(spans.started, span)
-	return trace.ContextWithSpan(ctx, span), span
-}
-
-func (s *recordedSpan) IsRecording() bool { return true }
-
-func (s *recordedSpan) SpanContext() trace.SpanContext { return s.context }
-
-func (s *recordedSpan) SetAttributes(added ...attribute.KeyValue) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	s.attributes = append(s.attributes, added...)
-}
-
-func (s *recordedSpan) End(options ...trace.SpanEndOption) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	s.hasEnded = true
-	s.end = trace.NewSpanEndConfig(options...)
-}
 
 // traces has a line for each ended span of the operator. A child is indented, and a link is the number of a line.
 func (o *operator) traces() string {

@@ -21,25 +21,25 @@ import (
 var errBlockedStore = errors.New("the informer's store is blocked")
 
 // verify finds out what the store must receive before it's certain to have the writes.
-func (i *informer) verify(of batch) {
+func (t *table) verify(of batch) {
 	var head uint64
 	var lacking map[string]uint64
 	var err error
 	if of.needsHead {
-		head, err = i.probeVersion(i.cluster.ofManager().lifetime, "")
-		i.payForList(0)
+		head, err = t.informer.probeVersion(t.informer.group.ofManager().lifetime, "")
+		t.payForList(0)
 	} else {
-		head, lacking, err = i.compareWithList(of)
+		head, lacking, err = t.compareWithList(of)
 	}
-	i.finishBatch(of, func(row *ownWrite) {
+	t.finishBatch(of, func(row *ownWrite) {
 		switch {
 		case (err == nil && head == 0) || (err != nil && failureOf(err).isRefusal()):
 			row.lookup.isRefused = true
 		case err != nil:
-			i.lookUpAfter(row, max(i.cluster.limits.check, time.Since(row.since)/4))
+			t.lookUpAfter(row, max(t.informer.group.pollPeriod, time.Since(row.since)/4))
 		case lacking == nil:
 			row.lookup.head = head
-			i.lookUpAfter(row, i.cluster.limits.event)
+			t.lookUpAfter(row, t.tracker.limits.event)
 		case isNameless(row.key):
 			row.lookup.head, row.lookup.lacking = head, maps.Clone(lacking)
 		default:
@@ -52,30 +52,30 @@ func (i *informer) verify(of batch) {
 }
 
 // compareWithList returns the version of a consistent list, and the objects in which the store is behind it.
-func (i *informer) compareWithList(of batch) (head uint64, lacking map[string]uint64, err error) {
-	list := i.beginFlight(target{})
-	defer i.overlay.endFlight(list)
+func (t *table) compareWithList(of batch) (head uint64, lacking map[string]uint64, err error) {
+	list := t.beginFlight(target{})
+	defer t.overlay.endFlight(list)
 	lacking = map[string]uint64{}
-	head, err = i.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
-		page, err := i.cluster.listVersions(ctx, of.scope, options)
+	head, err = t.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
+		page, err := t.informer.group.listVersions(ctx, of.scope, options)
 		maps.Copy(lacking, page.objects)
 		return page.ListMeta, len(page.objects), err
 	})
 	if err != nil {
 		return 0, nil, err
 	}
-	items, isRead := readBehind(&i.storeLock, readLimit, i.store().List)
+	items, isRead := t.informer.items()
 	if !isRead {
 		return 0, nil, errBlockedStore
 	}
 	// A store also agrees with the list if it has yet to receive an object that has come and gone. That mustn't show.
-	written := slices.Collect(maps.Keys(i.overlay.snapshot()))
+	written := slices.Collect(maps.Keys(t.overlay.snapshot()))
 	for _, row := range of.rows {
 		written = append(written, row.key)
 	}
 	for _, key := range written {
 		if !isNameless(key) && lacking[key] == 0 && of.covers(key) {
-			i.overlayListed(list, key, write{}, head)
+			t.overlayListed(list, key, write{}, head)
 		}
 	}
 	for _, item := range items {
@@ -97,12 +97,8 @@ func isNameless(key string) bool {
 	return key == "" || strings.HasSuffix(key, "/")
 }
 
-// hasNameless says whether such a write may be waiting for the object's event. The caller holds the mutex.
-func (i *informer) hasNameless(object metav1.Object) bool {
-	return len(i.writes) > 0 && len(i.writes[""])+len(i.writes[object.GetNamespace()+"/"]) > 0
-}
-
-func (i *informer) checkNameless(namespace string) {
-	i.check("", 0)
-	i.check(namespace+"/", 0)
+// checkNameless is for an event in this namespace, which such a write may be waiting for.
+func (t *table) checkNameless(namespace string) {
+	t.check("", 0)
+	t.check(namespace+"/", 0)
 }

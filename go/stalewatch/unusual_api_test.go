@@ -63,6 +63,6 @@ func TestATypeThatCannotBeWatchedIsNotStale(t *testing.T) {
 		source := idleSource(now, nil)
 		source.informer.health.fail(failure{reason: reasonServerError}, now.Add(-time.Hour))
 		source.planWatch(metav1.ListOptions{}, now).noteError(statusError(status, ""))
-		expectReason(t, source.informer, now, expected)
+		requireReason(t, source.informer, now, expected)
 	}
 }

@@ -3,4 +3,4 @@
 package stalewatch
 
 // Version is the release of Stalewatch that this package belongs to. The metric stalewatch_go_package_info has it too.
-const Version = "0.10.0"
+const Version = release

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"path"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,6 +42,13 @@ type (
 // listClient sends the package's own lists. It takes the selectors from the scope, and never retries.
 type listClient struct{ api *rest.RESTClient }
 
+type ownListKey struct{}
+
+// isOwnList keeps the transport from mistaking such a list for that of the informer, which may be waiting for it.
+func isOwnList(request *http.Request) bool {
+	return request.Context().Value(ownListKey{}) != nil
+}
+
 // newListClient doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
 func newListClient(config *rest.Config, client *http.Client) (listClient, error) {
 	config = rest.CopyConfig(config)
@@ -73,8 +79,7 @@ func (c listClient) objects(
 func (c listClient) list(
 	ctx context.Context, of *scope, options metav1.ListOptions, onlyMetadata bool, read func(io.Reader) error,
 ) error {
-	// The transport must not mistake this request for the informer's list, which may be waiting for it.
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, nil), listTimeout)
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, ownListKey{}, true), listTimeout)
 	defer cancel()
 	options.LabelSelector = of.labels.String()
 	options.FieldSelector = of.fields.String()
@@ -90,17 +95,6 @@ func (c listClient) list(
 	}
 	defer func() { _ = body.Close() }()
 	return read(body)
-}
-
-func (s *scope) collectionPath() string {
-	root := path.Join("/apis", s.Group, s.Version)
-	if s.Group == "" {
-		root = path.Join("/api", s.Version)
-	}
-	if s.namespace == "" {
-		return path.Join(root, s.Resource)
-	}
-	return path.Join(root, "namespaces", s.namespace, s.Resource)
 }
 
 // decodeVersionList reads one object at a time. The watch cache sends a whole type in one response, and with

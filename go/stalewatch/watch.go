@@ -56,7 +56,7 @@ type observedWatch struct {
 
 // planWatch returns a watch that is yet to be requested.
 func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *observedWatch {
-	timing := s.informer.cluster.timing
+	timing := s.informer.group.timing
 	return &observedWatch{
 		source:    s,
 		informer:  s.informer,
@@ -118,7 +118,7 @@ func (w *observedWatch) takeAnswer(ctx context.Context) error {
 	w.events = w.request.events
 	if w.isListing {
 		w.informer.progress.beginList()
-		w.informer.overlay.beginList(w.options, w.request.sentAt.Sub(processStart))
+		w.informer.overlay.beginList(w.options, momentOf(w.request.sentAt))
 	}
 	w.informer.isUnwatchable.Store(false)
 	w.expectEvent()
@@ -205,10 +205,10 @@ func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
 	select {
 	case w.out <- event:
 	default:
-		w.informer.pressure.beginWait(now.Sub(processStart))
+		w.informer.pressure.beginWait(momentOf(now))
 		w.send(ctx, event)
 		now = time.Now()
-		w.informer.pressure.endWait(now.Sub(processStart))
+		w.informer.pressure.endWait(momentOf(now))
 	}
 	if hasMoved {
 		w.movedAt = now
@@ -246,7 +246,7 @@ func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bo
 	w.hasDelivered = true
 	w.version = object.GetResourceVersion()
 	if !w.isListing {
-		w.informer.announceEvent(event)
+		w.informer.group.root().events.announce(event, w.informer.scope.Load())
 	}
 	w.informer.overlay.noteEvent(event.Type, object, w.informer.scope.Load(), w.isListing)
 	hasMoved = w.informer.progress.noteEvent(event.Type, w.version, now)
@@ -322,7 +322,7 @@ func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
 	if w.events != nil && !w.isInDoubt {
 		w.informer.health.noteOpen()
 	}
-	if w.informer.cluster.renews {
+	if w.informer.group.renews {
 		w.renew(ctx, now)
 		// Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is
 		// busy.

@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
-	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -24,96 +23,6 @@ var hasty = watchTiming{
 	tick: 20 * time.Millisecond, settle: 200 * time.Millisecond, quiet: 1500 * time.Millisecond,
 	trial: 2 * time.Second, grace: 2 * time.Second, patience: time.Minute, listIdle: time.Minute,
 	secondLook: 100 * time.Millisecond,
-}
-
-// idleSource has listed at version 10, and opens these events as its watch.
-func idleSource(now time.Time, events watch.Interface) *observedSource {
-	idle := idleInformer()
-	idle.cluster.timing = defaultTiming
-	idle.cluster.renews = true
-	idle.isFollowed.Store(true)
-	idle.progress.endList("10", now)
-	observeSource(idle, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) { return events, nil }})
-	return idle.source
-}
-
-func TestWhenAWatchIsRenewedOrEnded(t *testing.T) {
-	now := time.Now()
-	nothing := func(*observedWatch) {}
-	expire := func(w *observedWatch) { w.expiredVersion = "10" }
-	for name, each := range map[string]struct {
-		prepare      func(*observedWatch)
-		after        time.Duration
-		renews, ends bool
-	}{
-		"too soon":            {nothing, 69 * time.Second, false, false},
-		"quiet":               {nothing, 90 * time.Second, true, false},
-		"turned off":          {func(w *observedWatch) { w.informer.cluster.renews = false }, time.Hour, false, false},
-		"without a version":   {func(w *observedWatch) { w.version = "" }, 90 * time.Second, false, false},
-		"expired":             {expire, 324 * time.Second, false, false},
-		"expired and overdue": {expire, 325 * time.Second, false, true},
-		"expired despite bookmarks": {func(w *observedWatch) {
-			expire(w)
-			w.noteEvent(watch.Event{Type: watch.Bookmark, Object: withVersion("", "10")}, now)
-		}, 90 * time.Second, false, true},
-		"perhaps only late": {nothing, 469 * time.Second, true, false},
-		"overdue":           {nothing, 470 * time.Second, true, true},
-	} {
-		seconds := int64(300)
-		planned := idleSource(now, watch.NewFake()).planWatch(metav1.ListOptions{ResourceVersion: "10", TimeoutSeconds: &seconds}, now)
-		each.prepare(planned)
-		if ends := planned.tick(context.Background(), now.Add(each.after)); ends != each.ends || (planned.renewal != nil) != each.renews {
-			t.Errorf("%s: it ends: %v, and has the renewal %v", name, ends, planned.renewal)
-		}
-		planned.cancelRenewal()
-	}
-}
-
-func TestWhatEndsAndProlongsAFailure(t *testing.T) {
-	now := time.Now()
-	add := func(w *observedWatch) {
-		w.noteEvent(watch.Event{Type: watch.Added, Object: withVersion("a", "11")}, now)
-	}
-	reject := func(w *observedWatch) { w.noteError(statusError(422, "")) }
-	for name, each := range map[string]struct {
-		isListing bool
-		then      func(*observedWatch)
-		expected  string
-	}{
-		"an event":            {false, add, ""},
-		"an initial event":    {true, add, reasonUndecodable},
-		"a refused watch":     {false, reject, reasonServerError},
-		"a refused WatchList": {true, reject, reasonUndecodable},
-		"an empty watch":      {false, func(w *observedWatch) { w.noteEnd(now) }, reasonUndecodable},
-		"a young watch":       {false, func(w *observedWatch) { w.tick(context.Background(), now) }, reasonUndecodable},
-		"a settled watch":     {false, func(w *observedWatch) { w.tick(context.Background(), now.Add(w.timing.settle)) }, ""},
-	} {
-		source := idleSource(now, nil)
-		source.informer.health.fail(failure{reason: reasonUndecodable}, now)
-		planned := source.planWatch(metav1.ListOptions{SendInitialEvents: &each.isListing}, now)
-		planned.events = make(chan watch.Event)
-		each.then(planned)
-		if actual := source.informer.health.lastReason(); actual != each.expected {
-			t.Errorf("after %s: %q", name, actual)
-		}
-	}
-}
-
-func TestAnInformerThatTakesNoEventsHasStopped(t *testing.T) {
-	o := &operator{T: t}
-	events := watch.NewFake()
-	source := idleSource(time.Now(), events)
-	opened, err := source.WatchWithContext(context.Background(), metav1.ListOptions{})
-	o.must(err)
-	later := time.Now().Add(time.Hour)
-	events.Add(withVersion("a", "11"))
-	o.eventually("it has stopped", func() bool { return source.informer.evidence(later).failure == reasonStopped })
-	receive(t, opened.ResultChan())
-	o.eventually("it runs", func() bool { return source.informer.evidence(later).failure == "" })
-	opened.Stop()
-	expectReason(t, source.informer, time.Now().Add(time.Minute), "")
-	expectReason(t, source.informer, later, reasonStopped)
-	o.eventually("the request has ended", events.IsStopped)
 }
 
 // faultyNetwork can silence each watch on one connection, and refuse new requests.
@@ -214,11 +123,8 @@ func TestAForbiddenReaderIsStalledUntilItMayWatch(t *testing.T) {
 	faulty.refusal.Store(http.StatusForbidden)
 	// The open watch would outlast the permission.
 	o.must(faulty.connection.Load().(net.Conn).Close())
-	health := &o.informer().health
-	o.eventually("a request fails", func() bool { return health.lastReason() != "" })
-	health.mu.Lock()
-	health.firstAt = health.firstAt.Add(-stalledAfter)
-	health.mu.Unlock()
+	o.eventually("a request fails", o.informer().isFailing)
+	backdateFailure(o.informer())
 	o.expectMetric(1, "stalewatch_own_cache_stale_info", stateStalled, reasonForbidden)
 	faulty.refusal.Store(0)
 	o.eventually("the cache is ok", func() bool { return o.metric("stalewatch_own_cache_stale_info") == -1 })

@@ -3,14 +3,14 @@
 package stalewatch
 
 import (
+	"io"
 	"net/http"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
 )
 
 // write is what a request has done to one object. Usually its version says all: a cache has the write once it has that
@@ -114,23 +114,6 @@ func writeOf(object metav1.Object, isDelete bool) write {
 	return result
 }
 
-func keyOf(object metav1.Object) string {
-	return toolscache.MetaObjectToName(object).String()
-}
-
-func versionOf(object metav1.Object) uint64 {
-	return parseVersion(object.GetResourceVersion())
-}
-
-// parseVersion returns 0 for a resourceVersion that is not a number.
-func parseVersion(version string) uint64 {
-	number, err := strconv.ParseUint(version, 10, 64)
-	if err != nil {
-		return 0
-	}
-	return number
-}
-
 func isTerminating(object metav1.Object) bool {
 	return object.GetDeletionTimestamp() != nil
 }
@@ -168,4 +151,39 @@ func isBound(object metav1.Object) bool {
 	default:
 		return true
 	}
+}
+
+// noDeleteOptions is shared, so nothing may change it.
+var noDeleteOptions = &metav1.DeleteOptions{}
+
+// deleteOptionsOf reads the options of a delete or an eviction, which are in its body. For any other request, and for a
+// body that it cannot read, it returns the defaults.
+func deleteOptionsOf(request *http.Request, written target) *metav1.DeleteOptions {
+	isEviction := written.subresource == "eviction"
+	if !isEviction && request.Method != http.MethodDelete {
+		return noDeleteOptions
+	}
+	eviction := &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{}}
+	var content message = eviction.DeleteOptions
+	if isEviction {
+		content = eviction
+	}
+	if decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
+		return eviction.DeleteOptions
+	}
+	return noDeleteOptions
+}
+
+// copyOfBody returns nil if the body can be read only once.
+func copyOfBody(request *http.Request) []byte {
+	if request.GetBody == nil {
+		return nil
+	}
+	reader, err := request.GetBody()
+	if err != nil {
+		return nil
+	}
+	defer reader.Close()
+	body, _ := io.ReadAll(reader)
+	return body
 }

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/serializer/cbor"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
@@ -309,7 +308,7 @@ func TestAReconcileWaitsForTheRemovalOfTheLastFinalizer(t *testing.T) {
 	o.must(client.NewNamespacedClient(live, o.name).Delete(context.Background(), configMap("a")))
 	o.eventually("the cache has the terminating object", func() bool {
 		cached := configMap("a")
-		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isTerminating(cached)
+		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isBeingDeleted(cached)
 	})
 	o.hold()
 	o.write(func(ctx context.Context) error { return patch(`{"metadata":{"finalizers":null}}`)(ctx, o) })
@@ -323,7 +322,7 @@ func TestAReconcileWaitsForAForcedDeleteOfTerminatingPods(t *testing.T) {
 	o.must(o.direct().Delete(context.Background(), pod()))
 	o.eventually("the cache has the terminating pod", func() bool {
 		cached := pod()
-		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isTerminating(cached)
+		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isBeingDeleted(cached)
 	})
 	o.hold()
 	o.write(func(ctx context.Context) error { return o.DeleteAllOf(ctx, &corev1.Pod{}) })
@@ -333,31 +332,6 @@ func TestAReconcileWaitsForAForcedDeleteOfTerminatingPods(t *testing.T) {
 	o.expectSkip(true)
 	o.release()
 	o.expectWake()
-}
-
-func TestCBORIsRead(t *testing.T) {
-	sent := configMap("a", "gold")
-	sent.ResourceVersion = "7"
-	sent.CreationTimestamp = metav1.Now()
-	sent.Data = map[string]string{"unknown": "to metadata"}
-	var body bytes.Buffer
-	if err := cbor.NewSerializer(nil, nil).Encode(sent, &body); err != nil {
-		t.Fatal(err)
-	}
-	read := parseWrites(http.MethodPost, target{}, &metav1.DeleteOptions{}, body.Bytes())[0]
-	if read.key != "a" || read.version != 7 || read.object.GetLabels()["gold"] != "yes" {
-		t.Fatalf("read %+v", read)
-	}
-}
-
-func TestASubresourceThatAnswersWithAnotherObjectIsInDoubt(t *testing.T) {
-	body := []byte(`{"metadata":{"name":"b","resourceVersion":"7"}}`)
-	for name, isUnknown := range map[string]bool{"a": true, "b": false} {
-		written := target{name: name, subresource: "clone"}
-		if read := parseWrites(http.MethodPost, written, &metav1.DeleteOptions{}, body)[0]; read.isUnknown != isUnknown {
-			t.Errorf("for %s: %+v", name, read)
-		}
-	}
 }
 
 func TestAWriteEndsIfItsObjectHasGoneBeforeTheResponse(t *testing.T) {

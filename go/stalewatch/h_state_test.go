@@ -1,60 +1,30 @@
 package stalewatch
 
 import (
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr/funcr"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func expectReason(t *testing.T, of *informer, now time.Time, expected string) {
-	t.Helper()
-	if _, actual := of.evidence(now).decide(); actual != expected {
-		t.Errorf("the reason is %q, expected %q", actual, expected)
-	}
-}
-
-func statusError(code int32, message string) error {
-	return &apierrors.StatusError{ErrStatus: metav1.Status{Code: code, Message: message}}
-}
-
-func TestStatesAreThoseOfTheLibrary(t *testing.T) {
-	var rows []struct {
-		Name, State, Reason string
-		Evidence            struct {
-			UnsyncedSeconds, FailingSeconds, MissingSeconds, UnchangedSeconds, LateSeconds time.Duration
-
-			Failure     string
-			DeadWatches int
-			IsRewound   bool
-		}
-	}
-	text, err := os.ReadFile("testdata/cache-states.json")
-	if err = errors.Join(err, json.Unmarshal(text, &rows)); err != nil || len(rows) == 0 {
-		t.Fatal("cannot read the table:", err)
-	}
-	for _, row := range rows {
-		given := row.Evidence
-		found := evidence{failure: given.Failure, deadWatches: given.DeadWatches, isRewound: given.IsRewound}
-		found.unsynced = given.UnsyncedSeconds * time.Second
-		found.failing = given.FailingSeconds * time.Second
-		found.missing = given.MissingSeconds * time.Second
-		found.unchanged = given.UnchangedSeconds * time.Second
-		found.late = given.LateSeconds * time.Second
-		if state, reason := found.decide(); state != row.State || reason != row.Reason {
-			t.Errorf("%s: %s, %s", row.Name, state, reason)
-		}
-		if row.Reason != "" && remedyOf(row.Reason) == "" {
-			t.Errorf("%s has no remedy", row.Reason)
+// A wrapper in the rest.Config can add credentials below the package's transport.
+func TestMissingCredentialsCountWhileClientGoRepeatsTheRequest(t *testing.T) {
+	for text, expected := range map[string]string{
+		"getting credentials: no":                 reasonUnauthorized,
+		"remote error: tls: certificate required": reasonUnauthorized,
+		"remote error: tls: internal error":       reasonUnreachable,
+	} {
+		idle := idleInformer()
+		_, _ = (&call{informer: idle}).attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
+			return nil, errors.New(text)
+		}))
+		if actual := idle.health.lastReason(); actual != expected {
+			t.Errorf("%s: %q, expected %q", text, actual, expected)
 		}
 	}
 }
@@ -64,11 +34,11 @@ func TestOnlyTheTimeBetweenFailuresCounts(t *testing.T) {
 	at := time.Now().Add
 	idle.health.fail(failure{reason: reasonConversion}, at(0))
 	idle.health.fail(failure{reason: reasonThrottled}, at(stalledAfter-time.Second))
-	expectReason(t, idle, at(time.Hour), "")
+	requireReason(t, idle, at(time.Hour), "")
 	idle.health.fail(failure{reason: reasonThrottled}, at(stalledAfter))
-	expectReason(t, idle, at(time.Hour), reasonConversion)
+	requireReason(t, idle, at(time.Hour), reasonConversion)
 	idle.health.noteOpen()
-	expectReason(t, idle, at(time.Hour), "")
+	requireReason(t, idle, at(time.Hour), "")
 }
 
 func TestAFailureCountsWhileClientGoRepeatsTheRequest(t *testing.T) {
@@ -91,7 +61,7 @@ func TestTheLogHasEachChangeOnceAndNothingOfASecret(t *testing.T) {
 		var lines []string
 		idle := idleInformer()
 		idle.scope.Load().Resource = resource
-		idle.cluster.logger = funcr.New(func(_, line string) { lines = append(lines, line) }, funcr.Options{})
+		idle.group.logger = funcr.New(func(_, line string) { lines = append(lines, line) }, funcr.Options{})
 		now := time.Now()
 		for range 3 {
 			now = now.Add(stalledAfter)
@@ -105,4 +75,15 @@ func TestTheLogHasEachChangeOnceAndNothingOfASecret(t *testing.T) {
 			t.Errorf("the log is %q", lines)
 		}
 	}
+}
+
+func TestAnInformerWithoutItsFirstListHasNeverSynced(t *testing.T) {
+	idle := idleInformer()
+	late := idle.startedAt.Add(stalledAfter + time.Second)
+	requireReason(t, idle, late, "")
+	idle.status.(*fakeStatus).isSynced = false
+	requireReason(t, idle, idle.startedAt.Add(stalledAfter), "")
+	requireReason(t, idle, late, reasonListing)
+	idle.isUnserved.Store(true)
+	requireReason(t, idle, late, reasonListing)
 }

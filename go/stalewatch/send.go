@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+var (
+	// reviewGroups have only types whose create asks a question, and stores nothing.
+	reviewGroups = []string{"authentication.k8s.io", "authorization.k8s.io"}
+	leases       = schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}
+)
+
+// roundTrip passes a request on, and follows what it writes.
+func (k *tracker) roundTrip(request *http.Request, written target, next http.RoundTripper) (*http.Response, error) {
+	if request.Method == http.MethodGet {
+		return next.RoundTrip(request)
+	}
+	options := deleteOptionsOf(request, written)
+	if storesNothing(request, written, options) {
+		return next.RoundTrip(request)
+	}
+	var recipients []*ownWrite
+	for _, each := range k.tablesFor(written) {
+		sent := each.beginWrite(written)
+		defer each.overlay.endFlight(sent.flight)
+		recipients = append(recipients, sent)
+	}
+
+	apiPath := strings.TrimPrefix(request.URL.Path, k.group.pathPrefix)
+	addressed := serverOf(request.URL, apiPath)
+	response, err := next.RoundTrip(request)
+	if err == nil && isRefusal(request, written, response.StatusCode) {
+		return response, nil
+	}
+	// A wrapper in the rest.Config may have sent the write elsewhere. It may do the same with the informers' requests.
+	if server := serverOf(answeredURL(request, response), apiPath); server != addressed {
+		recipients = slices.DeleteFunc(recipients, func(each *ownWrite) bool {
+			return each.table.informer.server.Load() != server
+		})
+	}
+
+	isSuccess := err == nil && response.StatusCode < http.StatusMultipleChoices
+	writes := unknownWrite(written)
+	if isSuccess && len(recipients) > 0 {
+		var body []byte
+		if body, err = bufferBody(response); err == nil {
+			writes = parseWrites(request.Method, written, options, body)
+		} else {
+			response = nil
+		}
+	}
+	run := runFrom(request.Context())
+	if isSuccess && run != nil && !changesNothing(writes, recipients) {
+		run.hasChanged.Store(true)
+		for _, each := range writes {
+			run.origins.wrote(each.version)
+		}
+	}
+	if len(recipients) > 0 {
+		announce(run, written, writes, recipients, isSuccess)
+	}
+	return response, err
+}
+
+// announce tells the informers to expect the writes, and the reconcile to wait for them. run may be nil.
+func announce(run *run, written target, writes []write, recipients []*ownWrite, isSuccess bool) {
+	var missing []*ownWrite
+	for _, sent := range recipients {
+		each := sent.table.informer
+		// The version is served again, as after a new installation of its CRD. The informer's next retry will succeed.
+		if isSuccess && each.scope.Load().Version == written.Version {
+			each.isUnserved.Store(false)
+		}
+		// The write is still evidence about the watch, even if no reconcile could read its result from this informer.
+		if awaited := sent.answer(writes); sent.table.isRead() {
+			missing = append(missing, awaited...)
+		}
+	}
+	resource := written.GroupResource()
+	// Leader election renews its Lease outside of any reconcile, which is no mistake of the program.
+	if run == nil && resource == leases {
+		return
+	}
+	if run == nil || !run.adopt(resource, missing) {
+		unattributedWrites.WithLabelValues(run.controllerName(), resource.Group, resource.Resource).Inc()
+	}
+}
+
+// storesNothing is true for a dry run, a review and the request for a token.
+func storesNothing(request *http.Request, written target, options *metav1.DeleteOptions) bool {
+	isDryRun := len(options.DryRun) > 0 || (request.URL.RawQuery != "" && request.URL.Query().Has("dryRun"))
+	isToken := written.Group == "" && written.subresource == "token"
+	return isDryRun || isToken || slices.Contains(reviewGroups, written.Group)
+}
+
+// isRefusal says whether a status proves that nothing has changed. The delete of a collection can fail halfway.
+func isRefusal(request *http.Request, written target, status int) bool {
+	if request.Method == http.MethodDelete && written.name == "" {
+		return status == http.StatusTooManyRequests
+	}
+	return status >= http.StatusMultipleChoices && status < http.StatusInternalServerError
+}
+
+// changesNothing is true if no object was written, or if the response has a version that was cached beforehand.
+func changesNothing(writes []write, recipients []*ownWrite) bool {
+	if len(writes) != 1 {
+		return len(writes) == 0
+	}
+	only := writes[0]
+	return only.shows == nil && only.version > 0 && slices.ContainsFunc(recipients, func(each *ownWrite) bool {
+		return each.before != nil && versionOf(each.before) == only.version
+	})
+}
