@@ -17,6 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAuditsAreOnByDefaultAndCanBeTurnedOff(t *testing.T) {
@@ -28,7 +31,7 @@ func TestAuditsAreOnByDefaultAndCanBeTurnedOff(t *testing.T) {
 		time.Hour:        {{AuditEvery: time.Hour}},
 	} {
 		for _, settings := range all {
-			if created, err := settings.NewManager("settings", serverConfig, options); err != nil || clusterOf(created).auditEvery != expected {
+			if created, err := settings.NewManager("settings", serverConfig, options); err != nil || clusterOf(created).AuditEvery != expected {
 				t.Errorf("%+v doesn't give %v: %v", settings, expected, err)
 			}
 		}
@@ -36,9 +39,9 @@ func TestAuditsAreOnByDefaultAndCanBeTurnedOff(t *testing.T) {
 }
 
 // auditing never finds a watch quiet.
-var auditing = watchTiming{
-	tick: 10 * time.Millisecond, settle: 1500 * time.Millisecond, quiet: time.Hour, grace: time.Hour, listIdle: time.Hour,
-	secondLook: 500 * time.Millisecond,
+var auditing = healing.WatchTiming{
+	Tick: 10 * time.Millisecond, Settle: 1500 * time.Millisecond, Quiet: time.Hour, Grace: time.Hour, ListIdle: time.Hour,
+	SecondLook: 500 * time.Millisecond,
 }
 
 // startDropping has an informer that never sees the events for which drops is true, although its version moves on.
@@ -58,7 +61,7 @@ func startDropping(t *testing.T, drops func(watch.Event) bool, transform toolsca
 	}
 	return start(t, setup{
 		limits: polling, timing: auditing, settings: Settings{AuditEvery: 200 * time.Millisecond},
-		existing: []client.Object{configMap("old")},
+		existing: []client.Object{testkit.ConfigMap("old")},
 		options: func(options *manager.Options) {
 			options.Cache.NewInformer = newInformer
 			options.Cache.DefaultTransform = transform
@@ -68,22 +71,22 @@ func startDropping(t *testing.T, drops func(watch.Event) bool, transform toolsca
 
 func TestALostEventHealsByTheNextAudit(t *testing.T) {
 	for change, cause := range map[string]func(client.Client) error{
-		"added":   func(c client.Client) error { return c.Create(context.Background(), configMap("lost")) },
-		"updated": func(c client.Client) error { return c.Update(context.Background(), configMap("old", "gold")) },
-		"deleted": func(c client.Client) error { return c.Delete(context.Background(), configMap("old")) },
+		"added":   func(c client.Client) error { return c.Create(context.Background(), testkit.ConfigMap("lost")) },
+		"updated": func(c client.Client) error { return c.Update(context.Background(), testkit.ConfigMap("old", "gold")) },
+		"deleted": func(c client.Client) error { return c.Delete(context.Background(), testkit.ConfigMap("old")) },
 	} {
 		t.Run(change, func(t *testing.T) {
 			var dropsNext atomic.Bool
 			o := startDropping(t, func(event watch.Event) bool { return event.Type != watch.Bookmark && dropsNext.Swap(false) }, nil)
 			followed := o.informer()
-			o.eventually("it's verified", func() bool { return o.metric("stalewatch_cache_verified_timestamp_seconds") > 0 })
+			o.Eventually("it's verified", func() bool { return o.metric("stalewatch_cache_verified_timestamp_seconds") > 0 })
 			dropsNext.Store(true)
-			o.must(cause(o.direct()))
+			o.Must(cause(o.direct()))
 			o.expectToReceive("later")
-			o.eventually("it has relisted", func() bool { return listsOf(followed) == 2 })
+			o.Eventually("it has relisted", func() bool { return listsOf(followed) == 2 })
 			relistedAt := time.Now()
-			o.eventually("it's verified again", func() bool { return verifiedAtOf(followed).Load().After(relistedAt) })
-			o.expectLog("Cache has lost an event")
+			o.Eventually("it's verified again", func() bool { return verifiedAtOf(followed).Load().After(relistedAt) })
+			o.ExpectLog("Cache has lost an event")
 			if sumOf(t, "stalewatch_missed_watch_events_total", change) < 1 {
 				t.Error("the event isn't counted")
 			}
@@ -98,7 +101,7 @@ func TestACacheIsUnverifiedIfARelistDoesNotHelp(t *testing.T) {
 		}
 		return item, nil
 	})
-	o.eventually("it gives up", func() bool { return o.hasLogged("Cannot verify cache") })
+	o.Eventually("it gives up", func() bool { return o.HasLogged("Cannot verify cache") })
 	o.expectMetric(1, "stalewatch_cache_unverified")
 	if lists := listsOf(o.informer()); lists != 2 {
 		t.Errorf("it has listed %d times", lists)
@@ -125,21 +128,21 @@ func TestAuditsFindNothingUnderChurn(t *testing.T) {
 		go func() {
 			for round := 0; ctx.Err() == nil; round++ {
 				name := fmt.Sprintf("a-%d-%d", worker, round%7)
-				_ = o.direct().Create(ctx, configMap(name, "gold"))
-				_ = o.direct().Update(ctx, configMap(name, []string{"gold", "silver"}[round%2], "x"+strconv.Itoa(round)))
-				_ = o.direct().Delete(ctx, configMap(fmt.Sprintf("a-%d-%d", worker, (round+3)%7)))
+				_ = o.direct().Create(ctx, testkit.ConfigMap(name, "gold"))
+				_ = o.direct().Update(ctx, testkit.ConfigMap(name, []string{"gold", "silver"}[round%2], "x"+strconv.Itoa(round)))
+				_ = o.direct().Delete(ctx, testkit.ConfigMap(fmt.Sprintf("a-%d-%d", worker, (round+3)%7)))
 				changes.Add(3)
 			}
 		}()
 	}
 	followed := o.informer()
-	o.eventually("objects change", func() bool { return o.metric("store_resource_version") > 0 && changes.Load() > 30 })
-	o.eventually("the watch leaves the audits to the test", func() bool { return !pointerAt[atomic.Bool](followed.audit, "isRunning").Swap(true) })
+	o.Eventually("objects change", func() bool { return o.metric("store_resource_version") > 0 && changes.Load() > 30 })
+	o.Eventually("the watch leaves the audits to the test", func() bool { return !testkit.PointerAt[atomic.Bool](followed.Audit, "isRunning").Swap(true) })
 	for range audits {
-		followed.audit.run(ctx, false)
+		followed.Audit.Run(ctx, false)
 	}
 	t.Logf("%d audits during %d changes", audits, changes.Load())
-	if *pointerAt[bool](&followed.progress, "hasLostEvents") || verifiedAtOf(followed).Load() == nil {
-		t.Errorf("the audits have found %v", fieldAt(followed.audit, "suspicion"))
+	if *testkit.PointerAt[bool](&followed.Progress, "hasLostEvents") || verifiedAtOf(followed).Load() == nil {
+		t.Errorf("the audits have found %v", testkit.FieldAt(followed.Audit, "suspicion"))
 	}
 }

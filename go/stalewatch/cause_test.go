@@ -34,15 +34,15 @@ func TestARealControllerShowsEachCause(t *testing.T) {
 				}
 				return reconcile.Result{}, nil
 			}))
-			o.must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
+			o.Must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
 				WithOptions(gate.Options(o.manager)).Complete(gate))
 			const metric = "stalewatch_work_reconciles_total"
 			for _, label := range []string{"first_list", "retry", "Poll", "resync"} {
-				o.eventually(label, func() bool { return o.metric(metric, label) > 0 })
+				o.Eventually(label, func() bool { return o.metric(metric, label) > 0 })
 			}
 			before := o.metric(metric, "change")
-			o.must(o.direct().Create(context.Background(), secret("b")))
-			o.eventually("change", func() bool { return o.metric(metric, "change") > before })
+			o.Must(o.direct().Create(context.Background(), secret("b")))
+			o.Eventually("change", func() bool { return o.metric(metric, "change") > before })
 		})
 	}
 }

@@ -30,6 +30,14 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"stalewatch.dev/go/stalewatch/clientgo"
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/frames"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 var configMaps = corev1.SchemeGroupVersion.WithResource("configmaps")
@@ -48,19 +56,19 @@ type program struct {
 	ignoresWatch atomic.Bool
 }
 
-func startProgram(t *testing.T, settings clientGoSettings) *program {
+func startProgram(t *testing.T, settings clientgo.Settings) *program {
 	t.Parallel()
-	p := &program{operator: &operator{tester: &tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), release: func() {}}}
-	p.must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.name}}))
+	p := &program{operator: &operator{Tester: &testkit.Tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), release: func() {}}}
+	p.Must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.name}}))
 	config := rest.CopyConfig(serverConfig)
 	config.Dial = (&net.Dialer{}).DialContext
 	config.Wrap(p.wrap)
 	config.Wrap(p.faulty.wrap)
 	config.Wrap(p.dropEvents)
 	p.config = settings.WrapConfig(p.name, config, metrics.Registry)
-	covered := clusterBehind(p.config)
-	covered.timing, covered.logger = hasty, p.logger()
-	polling.apply(&covered.healingPolicy, &covered.writes.writePolicy)
+	covered := coverage.ClusterBehind(p.config)
+	covered.Timing, covered.Logger = hasty, p.Logger()
+	polling.apply(&covered.Policy, &covered.Writes.Policy)
 	p.clientset = kubernetes.NewForConfigOrDie(p.config)
 	ctx, cancel := context.WithCancel(context.Background())
 	p.done, p.stop = ctx.Done(), cancel
@@ -78,7 +86,7 @@ func (read readerFunc) Read(buffer []byte) (int, error) {
 }
 
 func (p *program) dropEvents(next http.RoundTripper) http.RoundTripper {
-	return roundTripper(func(request *http.Request) (*http.Response, error) {
+	return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 		if query := request.URL.Query(); query.Has("sendInitialEvents") && p.ignoresWatch.Load() {
 			return &http.Response{StatusCode: http.StatusBadRequest, Body: http.NoBody, Request: request}, nil
 		} else if query.Has("watch") && p.ignoresWatch.Swap(false) {
@@ -89,7 +97,7 @@ func (p *program) dropEvents(next http.RoundTripper) http.RoundTripper {
 		if err != nil || !request.URL.Query().Has("watch") || response.StatusCode != http.StatusOK {
 			return response, err
 		}
-		events := *pointerAt[*bufio.Scanner](newFrameDecoder(response.Body, strings.Contains(response.Header.Get("Content-Type"), "protobuf")), "scanner")
+		events := *testkit.PointerAt[*bufio.Scanner](frames.NewDecoder(response.Body, strings.Contains(response.Header.Get("Content-Type"), "protobuf")), "scanner")
 		var unread []byte
 		response.Body = struct {
 			io.Reader
@@ -126,14 +134,14 @@ func (p *program) runSource(source toolscache.ListerWatcher) toolscache.Store {
 }
 
 func (p *program) create(name string) *corev1.ConfigMap {
-	created := configMap(name)
-	p.must(p.direct().Create(context.Background(), created))
+	created := testkit.ConfigMap(name)
+	p.Must(p.direct().Create(context.Background(), created))
 	return created
 }
 
 func (p *program) expectKeys(store toolscache.Store, names ...string) {
 	p.Helper()
-	p.eventually(fmt.Sprint("the store has ", names), func() bool {
+	p.Eventually(fmt.Sprint("the store has ", names), func() bool {
 		keys := strings.ReplaceAll(strings.Join(slices.Sorted(slices.Values(store.ListKeys())), " "), p.name+"/", "")
 		return keys == strings.Join(names, " ")
 	})
@@ -141,19 +149,19 @@ func (p *program) expectKeys(store toolscache.Store, names ...string) {
 
 func (p *program) awaitMetric(expected float64, name string, values ...string) {
 	p.Helper()
-	p.eventually(fmt.Sprint(name, values, " is ", expected), func() bool { return p.metric(name, values...) == expected })
+	p.Eventually(fmt.Sprint(name, values, " is ", expected), func() bool { return p.metric(name, values...) == expected })
 }
 
 func (p *program) expectLastingFailure(reason string) {
 	p.Helper()
-	p.eventually("it has a state", func() bool { return p.metric("stalewatch_own_cache_state") == 1 })
-	p.eventually("it fails as "+reason, func() bool { return p.informer().evidence(time.Now()).failure == reason })
+	p.Eventually("it has a state", func() bool { return p.metric("stalewatch_own_cache_state") == 1 })
+	p.Eventually("it fails as "+reason, func() bool { return p.informer().Evidence(time.Now()).Failure == reason })
 	backdateFailure(p.informer())
 	p.awaitMetric(1, "stalewatch_own_cache_stale_info", reason)
 }
 
 // inEachInformer covers JSON and protobuf too.
-func inEachInformer(t *testing.T, settings clientGoSettings, test func(p *program, start func() toolscache.Store)) {
+func inEachInformer(t *testing.T, settings clientgo.Settings, test func(p *program, start func() toolscache.Store)) {
 	for name, create := range map[string]func(*program) toolscache.Store{
 		"typed factory": func(p *program) toolscache.Store {
 			factory := informers.NewSharedInformerFactoryWithOptions(p.clientset, 0, informers.WithNamespace(p.name))
@@ -177,7 +185,7 @@ func inEachInformer(t *testing.T, settings clientGoSettings, test func(p *progra
 			return store
 		},
 		"NewInformer": func(p *program) toolscache.Store {
-			return p.run(NewInformer(p.config, p.source(), &corev1.ConfigMap{}, 0, nil))
+			return p.run(clientgo.NewInformer(p.config, p.source(), &corev1.ConfigMap{}, 0, nil))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -188,19 +196,19 @@ func inEachInformer(t *testing.T, settings clientGoSettings, test func(p *progra
 }
 
 func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
-	inEachInformer(t, clientGoSettings{AuditEvery: 100 * time.Millisecond}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientgo.Settings{AuditEvery: 100 * time.Millisecond}, func(p *program, start func() toolscache.Store) {
 		first := p.create("a")
 		store := start()
 		p.expectKeys(store, "a")
 		p.create("b")
-		p.must(p.direct().Delete(context.Background(), first))
+		p.Must(p.direct().Delete(context.Background(), first))
 		last := p.create("c")
 		p.expectKeys(store, "b", "c")
 		p.awaitMetric(2, "stalewatch_cache_objects")
-		p.eventually("it has the last version", func() bool { return p.metric("store_resource_version") >= float64(versionOf(last)) })
+		p.Eventually("it has the last version", func() bool { return p.metric("store_resource_version") >= float64(apiserver.VersionOf(last)) })
 		changedAt := float64(time.Now().UnixMilli()) / 1000
-		p.eventually("an audit agrees", func() bool { return p.metric("stalewatch_cache_verified_timestamp_seconds") > changedAt })
-		p.expectMetric(1, "stalewatch_own_cache_state", stateOK)
+		p.Eventually("an audit agrees", func() bool { return p.metric("stalewatch_cache_verified_timestamp_seconds") > changedAt })
+		p.expectMetric(1, "stalewatch_own_cache_state", cachestate.StateOK)
 		if listsOf(p.informer()) != 1 {
 			p.Error("a healthy informer has listed again")
 		}
@@ -210,9 +218,9 @@ func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
 }
 
 func TestAnInformerReplacesItsFrozenWatch(t *testing.T) {
-	inEachInformer(t, clientGoSettings{}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientgo.Settings{}, func(p *program, start func() toolscache.Store) {
 		store := start()
-		p.eventually("it watches", func() bool { return p.faulty.connection.Load() != nil })
+		p.Eventually("it watches", func() bool { return p.faulty.connection.Load() != nil })
 		p.create("a")
 		p.expectKeys(store, "a")
 		p.faulty.silenced.Store(p.faulty.connection.Load())
@@ -222,10 +230,10 @@ func TestAnInformerReplacesItsFrozenWatch(t *testing.T) {
 }
 
 func TestAnInformerReplacesAWatchThatGetsNoHeaders(t *testing.T) {
-	inEachInformer(t, clientGoSettings{}, func(p *program, start func() toolscache.Store) {
+	inEachInformer(t, clientgo.Settings{}, func(p *program, start func() toolscache.Store) {
 		p.ignoresWatch.Store(true)
 		start()
-		p.eventually("a watch is ignored", func() bool { return !p.ignoresWatch.Load() })
+		p.Eventually("a watch is ignored", func() bool { return !p.ignoresWatch.Load() })
 		p.create("missed")
 		p.awaitMetric(1, "stalewatch_cache_objects")
 		if listsOf(p.informer()) != 1 {
@@ -235,25 +243,25 @@ func TestAnInformerReplacesAWatchThatGetsNoHeaders(t *testing.T) {
 }
 
 func TestAnInformerRelistsAfterALostEvent(t *testing.T) {
-	settings := clientGoSettings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true}
+	settings := clientgo.Settings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true}
 	inEachInformer(t, settings, func(p *program, start func() toolscache.Store) {
 		ghost := p.create("lost-delete")
 		store := start()
 		p.expectKeys(store, "lost-delete")
 		p.dropsEvents.Store(true)
-		p.must(p.direct().Delete(context.Background(), ghost))
-		p.eventually("the event is lost", func() bool { return p.dropped.Load() == 1 })
+		p.Must(p.direct().Delete(context.Background(), ghost))
+		p.Eventually("the event is lost", func() bool { return p.dropped.Load() == 1 })
 		p.create("next")
 		p.expectKeys(store, "next")
-		p.expectLog("Relisting stale cache")
+		p.ExpectLog("Relisting stale cache")
 		p.awaitMetric(1, "stalewatch_cache_objects")
 	})
 }
 
 func TestARefusedInformerReportsWhyAndKeepsTrying(t *testing.T) {
-	for status, reason := range map[int32]string{http.StatusForbidden: reasonForbidden, http.StatusNotFound: reasonNotServed} {
+	for status, reason := range map[int32]string{http.StatusForbidden: cachestate.ReasonForbidden, http.StatusNotFound: cachestate.ReasonNotServed} {
 		t.Run(reason, func(t *testing.T) {
-			p := startProgram(t, clientGoSettings{})
+			p := startProgram(t, clientgo.Settings{})
 			p.create("a")
 			p.faulty.refusal.Store(status)
 			store := p.runSource(p.source())
@@ -285,11 +293,11 @@ func pickySource(next *toolscache.ListWatch, isRepaired *atomic.Bool) *toolscach
 }
 
 func TestAListThatClientGoRejectsIsUndecodable(t *testing.T) {
-	p := startProgram(t, clientGoSettings{})
+	p := startProgram(t, clientgo.Settings{})
 	p.create("a")
 	var isRepaired atomic.Bool
 	store := p.runSource(pickySource(p.source(), &isRepaired))
-	p.expectLastingFailure(reasonUndecodable)
+	p.expectLastingFailure(cachestate.ReasonUndecodable)
 	p.expectMetric(0, "stalewatch_cache_objects")
 	isRepaired.Store(true)
 	p.expectKeys(store, "a")
@@ -300,37 +308,37 @@ func TestAListThatClientGoRejectsIsUndecodable(t *testing.T) {
 func withoutStreaming(next toolscache.WatchFunc) toolscache.WatchFunc {
 	return func(options metav1.ListOptions) (watch.Interface, error) {
 		if options.SendInitialEvents != nil {
-			return nil, errNoWatchList
+			return nil, healing.ErrNoWatchList
 		}
 		return next(options)
 	}
 }
 
 func TestAListAndAWatchThatDifferAreBothNamed(t *testing.T) {
-	p := startProgram(t, clientGoSettings{})
+	p := startProgram(t, clientgo.Settings{})
 	secrets := toolscache.NewListWatchFromClient(p.clientset.CoreV1().RESTClient(), "secrets", p.name, fields.Everything())
 	p.runSource(&toolscache.ListWatch{ListFunc: p.source().List, WatchFunc: withoutStreaming(secrets.Watch)})
 	both := fmt.Sprintf(`"list"="/api/v1/namespaces/%[1]s/configmaps" "watch"="/api/v1/namespaces/%[1]s/secrets"`, p.name)
-	p.eventually("both are logged", func() bool { return p.hasLogged(both) })
+	p.Eventually("both are logged", func() bool { return p.HasLogged(both) })
 	p.expectMetric(-1, "stalewatch_own_cache_state")
 }
 
 func TestAWatchThatIgnoresItsOptionsIsLeftAlone(t *testing.T) {
-	p := startProgram(t, clientGoSettings{})
+	p := startProgram(t, clientgo.Settings{})
 	ignoring := func(metav1.ListOptions) (watch.Interface, error) { return p.source().Watch(metav1.ListOptions{}) }
 	store := p.runSource(&toolscache.ListWatch{ListFunc: p.source().List, WatchFunc: withoutStreaming(ignoring)})
-	p.eventually("it says so", func() bool { return p.hasLogged("Cannot follow a watch") })
+	p.Eventually("it says so", func() bool { return p.HasLogged("Cannot follow a watch") })
 	p.create("a")
 	p.expectKeys(store, "a")
 	p.awaitMetric(-1, "stalewatch_own_cache_state")
 }
 
 func TestAListInPagesWithAFixedVersionStillHeals(t *testing.T) {
-	p := startProgram(t, clientGoSettings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true})
+	p := startProgram(t, clientgo.Settings{AuditEvery: 100 * time.Millisecond, DisableWatchRenewal: true})
 	p.create("a")
 	p.create("b")
 	store := p.runSource(&toolscache.ListWatch{WatchFunc: withoutStreaming(p.source().Watch), ListFunc: func(options metav1.ListOptions) (runtime.Object, error) {
-		options.ResourceVersion, options.Limit = anyVersion, 1
+		options.ResourceVersion, options.Limit = apiserver.AnyVersion, 1
 		return p.source().List(options)
 	}})
 	p.expectKeys(store, "a", "b")
@@ -342,50 +350,50 @@ func TestAListInPagesWithAFixedVersionStillHeals(t *testing.T) {
 }
 
 func TestOnlyInformersAreFollowedAndEachByItself(t *testing.T) {
-	p := startProgram(t, clientGoSettings{})
+	p := startProgram(t, clientgo.Settings{})
 	p.create("a")
-	list, err := p.source().List(metav1.ListOptions{ResourceVersion: anyVersion, Limit: 500})
-	p.must(err)
+	list, err := p.source().List(metav1.ListOptions{ResourceVersion: apiserver.AnyVersion, Limit: 500})
+	p.Must(err)
 	events, err := p.source().Watch(metav1.ListOptions{ResourceVersion: list.(*corev1.ConfigMapList).ResourceVersion, AllowWatchBookmarks: true})
-	p.must(err)
+	p.Must(err)
 	defer events.Stop()
 	p.expectMetric(-1, "stalewatch_own_cache_state")
 	p.runSource(p.source())
 	p.runSource(p.source())
 	p.awaitMetric(1, "stalewatch_cache_objects")
-	p.eventually("the second has a name", func() bool { return sumOf(t, "stalewatch_cache_objects", p.name+"-2") == 1 })
+	p.Eventually("the second has a name", func() bool { return sumOf(t, "stalewatch_cache_objects", p.name+"-2") == 1 })
 }
 
 func TestWrapConfigUsesTheGivenRegistererAndSurvivesBadArguments(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	wrapped := WrapConfig("own", serverConfig, registry)
+	wrapped := clientgo.WrapConfig("own", serverConfig, registry)
 	if families, err := registry.Gather(); err != nil || len(families) == 0 {
 		t.Errorf("the registry has %d metrics: %v", len(families), err)
 	}
 	later := rest.CopyConfig(wrapped)
 	later.Wrap((&network{}).wrap)
-	if clusterBehind(serverConfig) != nil || clusterBehind(later) == nil || WrapConfig("own", later, nil) != later {
+	if coverage.ClusterBehind(serverConfig) != nil || coverage.ClusterBehind(later) == nil || clientgo.WrapConfig("own", later, nil) != later {
 		t.Error("only the result and its copies must be wrapped, and only once")
 	}
-	if WrapConfig("", serverConfig, nil) != serverConfig || WrapConfig("own", nil, nil) != nil {
+	if clientgo.WrapConfig("", serverConfig, nil) != serverConfig || clientgo.WrapConfig("own", nil, nil) != nil {
 		t.Error("invalid arguments must leave the configuration alone")
 	}
 }
 
 func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
-	p := startProgram(t, clientGoSettings{DisableWatchRenewal: true})
+	p := startProgram(t, clientgo.Settings{DisableWatchRenewal: true})
 	factory := informers.NewSharedInformerFactory(p.clientset, 0)
 	factory.InformerFor(&corev1.ConfigMap{}, func(_ kubernetes.Interface, resync time.Duration) toolscache.SharedIndexInformer {
-		return NewInformer(p.config, p.source(), &corev1.ConfigMap{}, resync, toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc})
+		return clientgo.NewInformer(p.config, p.source(), &corev1.ConfigMap{}, resync, toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc})
 	})
 	children := factory.Core().V1().ConfigMaps().Lister().ConfigMaps(p.name)
 	factory.Start(p.done)
 	factory.WaitForCacheSync(p.done)
 	plain := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
-	queue, handle := GateQueue(p.name, p.config, plain, func(ctx context.Context, _ string) error {
+	queue, handle := clientgo.GateQueue(p.name, p.config, plain, func(ctx context.Context, _ string) error {
 		_, err := children.Get("child")
 		if err != nil {
-			_, err = p.clientset.CoreV1().ConfigMaps(p.name).Create(ctx, configMap("child"), metav1.CreateOptions{})
+			_, err = p.clientset.CoreV1().ConfigMaps(p.name).Create(ctx, testkit.ConfigMap("child"), metav1.CreateOptions{})
 		}
 		return err
 	})
@@ -401,19 +409,19 @@ func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
 
 	p.hold()
 	queue.Add("shop/owner")
-	p.must(receive(t, results))
+	p.Must(testkit.Receive(t, results))
 	queue.Add("shop/owner")
 	p.awaitMetric(1, "stale_sync_skips_total", "configmaps")
 	p.release()
 	// Without the wait, this would be AlreadyExists.
-	p.must(receive(t, results))
+	p.Must(testkit.Receive(t, results))
 
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
+	testkit.Spans.Mu.Lock()
+	defer testkit.Spans.Mu.Unlock()
 	var names []string
-	for _, span := range spans.started {
-		if span.root != nil && span.root.name == p.name+" reconcile" && strings.Contains(fmt.Sprint(span.root.attributes), "shop/owner") {
-			names = append(names, span.name)
+	for _, span := range testkit.Spans.Started {
+		if span.Root != nil && span.Root.Name == p.name+" reconcile" && strings.Contains(fmt.Sprint(span.Root.Attributes), "shop/owner") {
+			names = append(names, span.Name)
 		}
 	}
 	if !slices.Contains(names, "create configmaps") || !slices.Contains(names, "wait for configmaps") {
@@ -422,16 +430,16 @@ func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
 }
 
 func TestAKeyThatAWorkerGivesUpOnLeavesNothingBehind(t *testing.T) {
-	p := startProgram(t, clientGoSettings{})
+	p := startProgram(t, clientgo.Settings{})
 	plain := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
 	failed := errors.New("failed")
-	queue, handle := GateQueue(p.name, p.config, plain, func(context.Context, string) error { return failed })
+	queue, handle := clientgo.GateQueue(p.name, p.config, plain, func(context.Context, string) error { return failed })
 	defer queue.ShutDown()
 	if err := handle(context.Background(), "key"); err != failed {
 		t.Errorf("the error is %v", err)
 	}
 	queue.Forget("key")
-	if left := fieldAt(queue, "gate.objects").Len(); left > 0 {
+	if left := testkit.FieldAt(queue, "gate.objects").Len(); left > 0 {
 		t.Errorf("the gate keeps %d keys", left)
 	}
 }

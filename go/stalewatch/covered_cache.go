@@ -15,16 +15,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/syncperiod"
 )
 
 // coveredCache shows the package what the program asks of a cache, and makes its reads include the process's writes.
 type coveredCache struct {
 	cache.Cache
-	cluster *cluster
+	cluster *coverage.Cluster
 }
 
 // wrapNewCache wraps the cache that the option creates, or controller-runtime if it is nil.
-func wrapNewCache(covered *cluster, create cache.NewCacheFunc) cache.NewCacheFunc {
+func wrapNewCache(covered *coverage.Cluster, create cache.NewCacheFunc) cache.NewCacheFunc {
 	if create == nil {
 		create = cache.New
 	}
@@ -32,7 +38,7 @@ func wrapNewCache(covered *cluster, create cache.NewCacheFunc) cache.NewCacheFun
 		created, err := create(config, options)
 		// A program with its own kind of cache may rely on that type.
 		isWrapped := err == nil && isFromControllerRuntime(created)
-		covered.writes.noteCache(isWrapped)
+		covered.Writes.NoteCache(isWrapped)
 		if !isWrapped {
 			return created, err
 		}
@@ -56,9 +62,9 @@ func (c *coveredCache) GetInformer(
 	ctx context.Context, object client.Object, options ...cache.InformerGetOption,
 ) (cache.Informer, error) {
 	found, err := c.Cache.GetInformer(ctx, object, options...)
-	kind, kindErr := kindOf(object, c.cluster.writes.scheme)
+	kind, kindErr := apiserver.KindOf(object, c.cluster.Writes.Scheme)
 	if kindErr == nil && (err == nil || controller.ReconcileIDFromContext(ctx) == "") {
-		awaitedTypes.noteAttempt(ctx, c.cluster.group, kind, err)
+		healing.AwaitedTypes.NoteAttempt(ctx, c.cluster.Group, kind, err)
 	}
 	return found, err
 }
@@ -68,7 +74,7 @@ func (c *coveredCache) IndexField(
 ) error {
 	err := c.Cache.IndexField(ctx, object, field, extract)
 	if err == nil {
-		c.cluster.writes.noteIndex(object, field, func(indexed apiObject) []string { return extract(indexed) })
+		c.cluster.Writes.NoteIndex(object, field, func(indexed apiserver.Object) []string { return extract(indexed) })
 	}
 	return err
 }
@@ -76,19 +82,19 @@ func (c *coveredCache) IndexField(
 func (c *coveredCache) Get(
 	ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption,
 ) error {
-	return c.cluster.writes.get(ctx, key, object, func(into apiObject) error {
+	return c.cluster.Writes.Get(ctx, key, object, func(into apiserver.Object) error {
 		return c.Cache.Get(ctx, key, into, options...)
 	})
 }
 
 func (c *coveredCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	applied := func() listOptions {
+	applied := func() ownwrites.ListOptions {
 		all := (&client.ListOptions{}).ApplyOptions(options)
-		return listOptions{
-			namespace: all.Namespace, labelSelector: all.LabelSelector, fieldSelector: all.FieldSelector, limit: int(all.Limit),
+		return ownwrites.ListOptions{
+			Namespace: all.Namespace, LabelSelector: all.LabelSelector, FieldSelector: all.FieldSelector, Limit: int(all.Limit),
 		}
 	}
-	return c.cluster.writes.list(ctx, list, applied, func(limit int) error {
+	return c.cluster.Writes.List(ctx, list, applied, func(limit int) error {
 		if limit == 0 {
 			return c.Cache.List(ctx, list, options...)
 		}
@@ -97,31 +103,31 @@ func (c *coveredCache) List(ctx context.Context, list client.ObjectList, options
 }
 
 // noteDisabled takes the options of the cache's client.
-func noteDisabled(covered *cluster, options *client.CacheOptions) {
+func noteDisabled(covered *coverage.Cluster, options *client.CacheOptions) {
 	if options == nil {
 		return
 	}
 	for _, object := range options.DisableFor {
-		covered.writes.noteDisabled(object)
+		covered.Writes.NoteDisabled(object)
 	}
 }
 
 // cover changes the options of a cache so that the package follows its informers, and returns the rest.Config to create
 // it with. home is nil for the manager's own cache.
 func cover(
-	name string, config *rest.Config, options *cache.Options, with policy, home *cluster,
-) (*cluster, *rest.Config, error) {
-	covered, config, err := newCluster(name, config, cmp.Or(options.Scheme, scheme.Scheme), with)
+	name string, config *rest.Config, options *cache.Options, with coverage.Policy, home *coverage.Cluster,
+) (*coverage.Cluster, *rest.Config, error) {
+	covered, config, err := coverage.New(name, config, cmp.Or(options.Scheme, scheme.Scheme), with)
 	if err != nil {
 		return nil, nil, err
 	}
-	covered.joinManager(home)
-	covered.syncPeriod, covered.specialPeriods = defaultSyncPeriod, specialPeriods(*options)
+	covered.JoinManager(home)
+	covered.SyncPeriod, covered.SpecialPeriods = syncperiod.Default, specialPeriods(*options)
 	if options.SyncPeriod != nil {
-		covered.syncPeriod = *options.SyncPeriod
+		covered.SyncPeriod = *options.SyncPeriod
 	}
-	options.NewInformer = covered.wrapNewInformer(options.NewInformer)
-	options.HTTPClient = covered.wrapClient(options.HTTPClient)
+	options.NewInformer = covered.WrapNewInformer(options.NewInformer)
+	options.HTTPClient = covered.WrapClient(options.HTTPClient)
 	return covered, config, nil
 }
 

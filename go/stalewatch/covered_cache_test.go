@@ -14,17 +14,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // backdate makes the attempts for the operator's missing types look like they began long ago. It returns their number.
 func (o *operator) backdate() (count int) {
-	defer lockOf(&awaitedTypes)()
-	all := fieldAt(&awaitedTypes, "attempts")
+	defer testkit.LockOf(&healing.AwaitedTypes)()
+	all := testkit.FieldAt(&healing.AwaitedTypes, "attempts")
 	for key, each := range all.Seq2() {
 		if key.FieldByName("cache").String() == o.name {
 			changed := reflect.New(each.Type())
 			changed.Elem().Set(each)
-			*pointerAt[time.Time](changed.Interface(), "firstAt") = time.Now().Add(-stalledAfter)
+			*testkit.PointerAt[time.Time](changed.Interface(), "firstAt") = time.Now().Add(-cachestate.StalledAfter)
 			all.SetMapIndex(key, changed.Elem())
 			count++
 		}
@@ -49,10 +53,10 @@ func TestAMissingTypeIsReportedOnlyWhileAControllerWaitsForIt(t *testing.T) {
 
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	o.must(source.Kind[client.Object](o.manager.GetCache(), missing, &handler.EnqueueRequestForObject{}).Start(ctx, o.queue))
+	o.Must(source.Kind[client.Object](o.manager.GetCache(), missing, &handler.EnqueueRequestForObject{}).Start(ctx, o.queue))
 	o.expectMetric(-1, "stalewatch_own_cache_stale_info")
-	o.eventually("the source has asked", func() bool { return o.backdate() > 0 })
-	o.expectMetric(1, "stalewatch_own_cache_stale_info", "gizmos", stateNeverSynced, reasonNotServed)
+	o.Eventually("the source has asked", func() bool { return o.backdate() > 0 })
+	o.expectMetric(1, "stalewatch_own_cache_stale_info", "gizmos", cachestate.StateNeverSynced, cachestate.ReasonNotServed)
 	cancel()
 	o.expectMetric(-1, "stalewatch_own_cache_stale_info")
 }
@@ -62,15 +66,15 @@ func TestATypeInDisableForDelaysNothingUntilItIsReadFromTheCache(t *testing.T) {
 	o := start(t, setup{options: func(options *manager.Options) {
 		options.Client.Cache = &client.CacheOptions{DisableFor: []client.Object{&corev1.ConfigMap{}}}
 	}})
-	o.must(o.List(context.Background(), &corev1.ConfigMapList{}))
+	o.Must(o.List(context.Background(), &corev1.ConfigMapList{}))
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(false)
-	if o.informer().lag(time.Now()).missing == 0 {
+	if o.informer().Lag(time.Now()).Missing == 0 {
 		t.Error("the late watch goes unnoticed")
 	}
-	o.must(o.manager.GetCache().List(context.Background(), &corev1.ConfigMapList{}))
-	o.write(func(ctx context.Context) error { return o.Create(ctx, configMap("second")) })
+	o.Must(o.manager.GetCache().List(context.Background(), &corev1.ConfigMapList{}))
+	o.write(func(ctx context.Context) error { return o.Create(ctx, testkit.ConfigMap("second")) })
 	o.expectSkip(true)
 }
 
@@ -90,7 +94,7 @@ func TestAProgramsOwnCacheKeepsItsType(t *testing.T) {
 func TestAFurtherCacheStillRunsInAStandby(t *testing.T) {
 	o := start(t, setup{})
 	further, err := NewCache(o.manager, o.name+"-standby", o.manager.GetConfig(), cache.Options{})
-	o.must(err)
+	o.Must(err)
 	if runnable, isKnown := further.(manager.LeaderElectionRunnable); !isKnown || runnable.NeedLeaderElection() {
 		t.Error("the manager would only start it in the leader")
 	}

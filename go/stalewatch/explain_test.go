@@ -16,13 +16,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // This is evaluated before TestMain sets a provider.
-var defaultProvider, hadProvider = otel.GetTracerProvider(), hasTracerProvider()
+var defaultProvider, hadProvider = otel.GetTracerProvider(), telemetry.HasTracerProvider()
 
 func TestTheDefaultProviderCountsAsNone(t *testing.T) {
-	if hadProvider || !hasTracerProvider() {
+	if hadProvider || !telemetry.HasTracerProvider() {
 		t.Errorf("%T is not told from a real provider", defaultProvider)
 	}
 }
@@ -31,21 +34,21 @@ func TestATraceNamesTheObjectAndItsChild(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{})
 	gate := NewGate(o.name, idleReconciler)
-	o.must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).Owns(&corev1.ConfigMap{}).
+	o.Must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).Owns(&corev1.ConfigMap{}).
 		WithOptions(gate.Options(o.manager)).Complete(gate))
 	ctx := context.Background()
-	o.must(o.direct().Create(ctx, secret("first")))
-	o.eventually("started", func() bool { return o.traces() != "" })
+	o.Must(o.direct().Create(ctx, secret("first")))
+	o.Eventually("started", func() bool { return o.traces() != "" })
 	owner := secret("a")
-	o.must(o.direct().Create(ctx, owner))
-	o.eventually("own", func() bool {
+	o.Must(o.direct().Create(ctx, owner))
+	o.Eventually("own", func() bool {
 		return strings.Contains(o.traces(), `name=a triggers=["add"] triggered_by=["add secrets.v1 test/a"]`)
 	})
-	child := configMap("child")
+	child := testkit.ConfigMap("child")
 	child.Namespace = o.name
-	o.must(controllerutil.SetControllerReference(owner, child, o.Scheme()))
-	o.must(o.direct().Create(ctx, child))
-	o.eventually("child", func() bool {
+	o.Must(controllerutil.SetControllerReference(owner, child, o.Scheme()))
+	o.Must(o.direct().Create(ctx, child))
+	o.Eventually("child", func() bool {
 		return strings.Contains(o.traces(), `name=a triggers=["add"] triggered_by=["add configmaps.v1 test/child"]`)
 	})
 }
@@ -61,13 +64,13 @@ func TestSpansAndExemplarsHaveTheSharedNames(t *testing.T) {
 		ExemplarLabels []string
 	}
 	text, err := os.ReadFile("testdata/span-names.json")
-	o.must(err)
-	o.must(json.Unmarshal(text, &table))
+	o.Must(err)
+	o.Must(json.Unmarshal(text, &table))
 	o.hold()
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return reconcile.Result{RequeueAfter: time.Millisecond}, o.createChild(ctx)
 	})
-	receive(t, o.ended)
+	testkit.Receive(t, o.ended)
 	o.release()
 	o.expectWake()
 	// The gate's own tests have these.
@@ -76,13 +79,13 @@ func TestSpansAndExemplarsHaveTheSharedNames(t *testing.T) {
 	isTrigger := func(key string) bool { return strings.HasPrefix(key, "stalewatch.triggered_by") }
 	table.Spans["CONTROLLER reconcile"] = slices.DeleteFunc(table.Spans["CONTROLLER reconcile"], isTrigger)
 	general := strings.NewReplacer(o.name, "CONTROLLER", "configmaps", "RESOURCE", "create", "VERB")
-	for _, span := range spansOf(o.name) {
-		name := general.Replace(span.name)
-		table.Spans[name] = slices.DeleteFunc(table.Spans[name], func(key string) bool { return span.value(key) != "" })
-		if span.value(string(waitReason)) != table.WaitReasons[name] {
+	for _, span := range testkit.SpansOf(o.name) {
+		name := general.Replace(span.Name)
+		table.Spans[name] = slices.DeleteFunc(table.Spans[name], func(key string) bool { return span.Value(key) != "" })
+		if span.Value(string(telemetry.WaitReason)) != table.WaitReasons[name] {
 			t.Errorf("%s has the wrong reason", name)
 		}
-		for _, link := range span.links {
+		for _, link := range span.Links {
 			if reason := link.Attributes[0]; reason.Key != table.LinkAttribute || !slices.Contains(table.LinkReasons, reason.Value.Emit()) {
 				t.Errorf("a link has %v", reason)
 			}
@@ -94,7 +97,7 @@ func TestSpansAndExemplarsHaveTheSharedNames(t *testing.T) {
 		}
 	}
 	families, err := metrics.Registry.Gather()
-	o.must(err)
+	o.Must(err)
 	for _, label := range table.ExemplarLabels {
 		var names []string
 		for _, family := range families {

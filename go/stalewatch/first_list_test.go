@@ -10,13 +10,16 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAnInformerThatStartedFromEtcdSurvivesARestartOfTheAPIServer(t *testing.T) {
 	t.Parallel()
 	var expired atomic.Value
 	wrap := func(next http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(request *http.Request) (*http.Response, error) {
+		return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 			answer := func(status int, body string) (*http.Response, error) {
 				header := http.Header{"Content-Type": {"application/json"}}
 				return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader(body))}, nil
@@ -26,7 +29,7 @@ func TestAnInformerThatStartedFromEtcdSurvivesARestartOfTheAPIServer(t *testing.
 			switch {
 			case query.Has("sendInitialEvents"):
 				return answer(http.StatusBadRequest, "")
-			case version == anyVersion && strings.Contains(query.Get("fieldSelector"), "stalewatch-test"):
+			case version == apiserver.AnyVersion && strings.Contains(query.Get("fieldSelector"), "stalewatch-test"):
 				return answer(http.StatusOK, `{"metadata": {"resourceVersion": "1"}}`)
 			// After a restart, the watch cache has no history from before it.
 			case query.Has("watch") && (expired.CompareAndSwap(nil, version) || expired.Load() == version):
@@ -40,9 +43,9 @@ func TestAnInformerThatStartedFromEtcdSurvivesARestartOfTheAPIServer(t *testing.
 			return next.RoundTrip(request)
 		})
 	}
-	o := start(t, setup{existing: []client.Object{configMap("a"), configMap("b")}, wrap: wrap})
-	o.must(o.Create(context.Background(), configMap("c")))
-	o.eventually("the cache has the new object", func() bool {
+	o := start(t, setup{existing: []client.Object{testkit.ConfigMap("a"), testkit.ConfigMap("b")}, wrap: wrap})
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("c")))
+	o.Eventually("the cache has the new object", func() bool {
 		return o.Get(context.Background(), o.request("c").NamespacedName, &corev1.ConfigMap{}) == nil
 	})
 }

@@ -15,13 +15,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func (o *operator) expectNothingKept() {
 	o.Helper()
-	o.eventually("the gate has forgotten all objects", func() bool {
-		defer lockOf(o.gate.core)()
-		return fieldAt(o.gate.core, "objects").Len() == 0
+	o.Eventually("the gate has forgotten all objects", func() bool {
+		defer testkit.LockOf(o.gate.core)()
+		return testkit.FieldAt(o.gate.core, "objects").Len() == 0
 	})
 }
 
@@ -52,7 +57,7 @@ func TestASkipHoldsNoWorkerAndEndsWithAFreshCache(t *testing.T) {
 		}
 		o.release()
 		o.expectWake()
-		o.must(read)
+		o.Must(read)
 		o.expectMetric(2, "stale_sync_skips_total", "configmaps")
 		o.expectMetric(1, "stale_sync_wait_seconds", "configmaps")
 		o.expectMetric(0, "stalewatch_longest_stale_sync_wait_seconds")
@@ -96,7 +101,7 @@ func TestASkipKeepsTheRequeue(t *testing.T) {
 		o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 			return RequeueAfter(ctx, "Poll", time.Millisecond), o.createChild(ctx)
 		})
-		if !receive(t, o.ended) {
+		if !testkit.Receive(t, o.ended) {
 			t.Fatal("the requeue has passed the gate")
 		}
 		o.expectMetric(0, "requeues_total")
@@ -112,7 +117,7 @@ func TestASkipKeepsTheRequeue(t *testing.T) {
 func TestRequeuesAreCountedFromTheStart(t *testing.T) {
 	inEachForm(t, func(t *testing.T, form form) {
 		o := start(t, setup{form: form})
-		o.eventually("the counter exists", func() bool { return o.metric("requeues_total") == 0 })
+		o.Eventually("the counter exists", func() bool { return o.metric("requeues_total") == 0 })
 		o.expectMetric(-1, "requeue_delay_seconds")
 	})
 }
@@ -133,7 +138,7 @@ func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
 		o.expectMetric(2, "requeues_total", "UpTo1h", "superseded")
 		o.expectMetric(-1, "requeue_lateness_seconds", "Name32")
 		o.stop()
-		o.eventually("the last requeue is dropped", func() bool { return o.metric("requeues_total", "Over1h", "dropped") == 1 })
+		o.Eventually("the last requeue is dropped", func() bool { return o.metric("requeues_total", "Over1h", "dropped") == 1 })
 	})
 }
 
@@ -145,7 +150,7 @@ func TestAWaitHasALimit(t *testing.T) {
 		o.expectWake()
 	}
 	o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", "configmaps", "missing")
-	o.expectLog("no longer waits")
+	o.ExpectLog("no longer waits")
 }
 
 func TestAWaitEndsWithItsInformer(t *testing.T) {
@@ -153,10 +158,10 @@ func TestAWaitEndsWithItsInformer(t *testing.T) {
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)
-	o.must(o.manager.GetCache().RemoveInformer(context.Background(), &corev1.ConfigMap{}))
+	o.Must(o.manager.GetCache().RemoveInformer(context.Background(), &corev1.ConfigMap{}))
 	o.expectWake()
 	o.expectMetric(-1, "store_resource_version")
-	if slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.group.name == o.name }) {
+	if slices.ContainsFunc(healing.AllInformers.List(), func(each *healing.Informer) bool { return each.Group.Name == o.name }) {
 		t.Fatal("the package keeps the informer, and so its objects")
 	}
 }
@@ -200,8 +205,8 @@ func TestAWriteAfterItsReconcileBlocksNothing(t *testing.T) {
 		kept = ctx
 		return nil
 	})
-	o.must(o.createChild(kept))
-	o.must(o.Create(context.Background(), configMap("other")))
+	o.Must(o.createChild(kept))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("other")))
 	o.expectSkip(false)
 	o.expectMetric(1, "stalewatch_unattributed_writes_total", "configmaps")
 }
@@ -211,16 +216,16 @@ func TestAGateWhoseOptionsWereReplacedPolls(t *testing.T) {
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)
-	if !receive(t, o.ended) {
+	if !testkit.Receive(t, o.ended) {
 		t.Fatal("the poll has passed the gate")
 	}
 	if attempts := o.queue.NumRequeues(o.request("owner")); attempts != 0 {
 		t.Fatal("the polls count as attempts:", attempts)
 	}
 	o.release()
-	for receive(t, o.ended) {
+	for testkit.Receive(t, o.ended) {
 	}
-	o.expectLog("pass gate.Options to the last call of WithOptions")
+	o.ExpectLog("pass gate.Options to the last call of WithOptions")
 }
 
 func TestSkipsOfASourceAddAtMostOneAttempt(t *testing.T) {
@@ -240,19 +245,19 @@ func TestSkipsOfASourceAddAtMostOneAttempt(t *testing.T) {
 
 func TestRenewalsOfALeaseAreNoUnattributedWrites(t *testing.T) {
 	o := start(t, setup{cached: []client.Object{&coordinationv1.Lease{}, &corev1.ConfigMap{}}})
-	unattributedWrites.Reset()
-	o.must(o.Create(context.Background(), &coordinationv1.Lease{ObjectMeta: configMap("a").ObjectMeta}))
-	o.must(o.Create(context.Background(), configMap("a")))
-	if unattributedWrites.DeleteLabelValues("", leases.Group, leases.Resource) {
+	telemetry.UnattributedWrites.Reset()
+	o.Must(o.Create(context.Background(), &coordinationv1.Lease{ObjectMeta: testkit.ConfigMap("a").ObjectMeta}))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("a")))
+	if telemetry.UnattributedWrites.DeleteLabelValues("", ownwrites.Leases.Group, ownwrites.Leases.Resource) {
 		t.Error("the Lease counts")
 	}
-	if !unattributedWrites.DeleteLabelValues("", "", "configmaps") {
+	if !telemetry.UnattributedWrites.DeleteLabelValues("", "", "configmaps") {
 		t.Error("the ConfigMap does not count")
 	}
 }
 
 func TestOnlyAWriteThatChangesSomethingCountsAsChanged(t *testing.T) {
-	o := start(t, existing(configMap("a")))
+	o := start(t, existing(testkit.ConfigMap("a")))
 	review := &authorizationv1.SelfSubjectAccessReview{}
 	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Verb: "get"}
 	o.write(func(ctx context.Context) error {
@@ -275,12 +280,12 @@ func (r byName) Reconcile(_ context.Context, name string) (reconcile.Result, err
 }
 
 func TestATypedReconciler(t *testing.T) {
-	o := start(t, existing(configMap("a")))
+	o := start(t, existing(testkit.ConfigMap("a")))
 	reconciler := byName{make(chan string, 1)}
 	gate := NewGate(o.name+"-typed", reconciler)
 	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []string { return []string{object.GetName()} })
-	o.must(builder.TypedControllerManagedBy[string](o.manager).Named(o.name+"-typed").Watches(&corev1.ConfigMap{}, enqueue).WithOptions(gate.Options(o.manager)).Complete(gate))
-	if name := receive(t, reconciler.reconciled); name != "a" {
+	o.Must(builder.TypedControllerManagedBy[string](o.manager).Named(o.name+"-typed").Watches(&corev1.ConfigMap{}, enqueue).WithOptions(gate.Options(o.manager)).Complete(gate))
+	if name := testkit.Receive(t, reconciler.reconciled); name != "a" {
 		t.Fatal("reconciled", name)
 	}
 }

@@ -31,6 +31,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 var (
@@ -46,16 +51,16 @@ type testLimits struct {
 	wait, doubt, hold, event, check time.Duration
 }
 
-func (l testLimits) apply(polls *healingPolicy, waits *writePolicy) {
-	polls.pollPeriod = l.check
-	waits.limits = limits{wait: l.wait, doubt: l.doubt, hold: l.hold, event: l.event}
+func (l testLimits) apply(polls *healing.Policy, waits *ownwrites.Policy) {
+	polls.PollPeriod = l.check
+	waits.Limits = ownwrites.Limits{Wait: l.wait, Doubt: l.doubt, Hold: l.hold, Event: l.event}
 }
 
 // TestMain needs etcd and kube-apiserver, as envtest does.
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	otel.SetTracerProvider(spans)
-	environment := &envtest.Environment{ControlPlaneStartTimeout: 2 * patience, ControlPlaneStopTimeout: patience}
+	otel.SetTracerProvider(testkit.Spans)
+	environment := &envtest.Environment{ControlPlaneStartTimeout: 2 * testkit.Patience, ControlPlaneStopTimeout: testkit.Patience}
 	var err error
 	if serverConfig, err = environment.Start(); err == nil {
 		live, err = client.New(serverConfig, client.Options{})
@@ -80,7 +85,7 @@ type network struct {
 }
 
 func (n *network) wrap(next http.RoundTripper) http.RoundTripper {
-	return roundTripper(func(request *http.Request) (*http.Response, error) {
+	return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 		response, err := next.RoundTrip(request)
 		if err == nil && request.URL.Query().Has("watch") {
 			n.watches.Store(request.URL.Path, true)
@@ -109,7 +114,7 @@ type work func(ctx context.Context) (reconcile.Result, error)
 
 // operator is a real manager with one controller, in a namespace of its own. Its name is also that of both.
 type operator struct {
-	*tester
+	*testkit.Tester
 	client.Client
 	network
 	name    string
@@ -159,7 +164,7 @@ type setup struct {
 	form        form
 	exempt      []client.Object
 	settings    Settings
-	timing      watchTiming
+	timing      healing.WatchTiming
 	// wrap goes between the package and the network.
 	wrap    func(http.RoundTripper) http.RoundTripper
 	options func(*manager.Options)
@@ -167,11 +172,11 @@ type setup struct {
 
 func start(t *testing.T, with setup) *operator {
 	t.Helper()
-	o := &operator{tester: &tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), next: make(chan work, 1), ended: make(chan bool, 1000), release: func() {}}
+	o := &operator{Tester: &testkit.Tester{T: t}, name: fmt.Sprintf("test-%d", operators.Add(1)), next: make(chan work, 1), ended: make(chan bool, 1000), release: func() {}}
 	o.answer = with.answer
-	o.must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}))
+	o.Must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}))
 	for _, object := range with.existing {
-		o.must(client.NewNamespacedClient(live, o.name).Create(context.Background(), object))
+		o.Must(client.NewNamespacedClient(live, o.name).Create(context.Background(), object))
 	}
 	o.createManager(with)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -180,7 +185,7 @@ func start(t *testing.T, with setup) *operator {
 	}
 	for _, object := range with.cached {
 		_, err := o.manager.GetCache().GetInformer(ctx, object)
-		o.must(err)
+		o.Must(err)
 	}
 	started := o.createController(with)
 	stopped := make(chan error, 1)
@@ -188,15 +193,15 @@ func start(t *testing.T, with setup) *operator {
 	o.stop = sync.OnceFunc(func() {
 		o.release()
 		cancel()
-		o.must(receive(t, stopped))
+		o.Must(testkit.Receive(t, stopped))
 	})
 	t.Cleanup(o.stop)
-	o.queue = receive(t, started)
+	o.queue = testkit.Receive(t, started)
 	return o
 }
 
 func (o *operator) createManager(with setup) {
-	options := manager.Options{Metrics: server.Options{BindAddress: "0"}, Logger: o.logger()}
+	options := manager.Options{Metrics: server.Options{BindAddress: "0"}, Logger: o.Logger()}
 	options.Cache = cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}}
 	if with.cache != nil {
 		options.Cache = with.cache(o.name)
@@ -218,11 +223,11 @@ func (o *operator) createManager(with setup) {
 	}
 	with.settings.Exempt = with.exempt
 	chosen, err := with.settings.policy(options.Logger)
-	o.must(err)
-	with.limits.apply(&chosen.healing, &chosen.writes)
-	chosen.healing.timing = cmp.Or(with.timing, chosen.healing.timing)
+	o.Must(err)
+	with.limits.apply(&chosen.Healing, &chosen.Writes)
+	chosen.Healing.Timing = cmp.Or(with.timing, chosen.Healing.Timing)
 	o.manager, err = newManager(o.name, config, options, chosen)
-	o.must(err)
+	o.Must(err)
 	o.Client = client.NewNamespacedClient(o.manager.GetClient(), o.name)
 }
 
@@ -293,9 +298,9 @@ func (o *operator) createController(with setup) <-chan requestQueue {
 		options = o.gate.Options(o.manager, options)
 	}
 	created, err := controller.New(o.name, o.manager, options)
-	o.must(err)
+	o.Must(err)
 	if with.form == asSource || with.form == inQueueAndAsSource {
-		o.must(created.Watch(o.gate))
+		o.Must(created.Watch(o.gate))
 	}
 	return queueOf(o.T, created)
 }
@@ -324,44 +329,44 @@ func (o *operator) request(name string) reconcile.Request {
 }
 
 // informer returns the first one of the manager.
-func (o *operator) informer() *informer {
-	all := allInformers.list()
-	return all[slices.IndexFunc(all, func(each *informer) bool { return each.group.name == o.name })]
+func (o *operator) informer() *healing.Informer {
+	all := healing.AllInformers.List()
+	return all[slices.IndexFunc(all, func(each *healing.Informer) bool { return each.Group.Name == o.name })]
 }
 
 // eachRow calls visit under the lock, for each write that the informer lacks.
-func eachRow(of *informer, visit func(*ownWrite)) {
-	defer lockOf(of.writes)()
-	for _, rows := range *pointerAt[map[string][]*ownWrite](of.writes, "writes") {
+func eachRow(of *healing.Informer, visit func(*ownwrites.Row)) {
+	defer testkit.LockOf(of.Writes)()
+	for _, rows := range *testkit.PointerAt[map[string][]*ownwrites.Row](of.Writes, "writes") {
 		for _, row := range rows {
 			visit(row)
 		}
 	}
 }
 
-func hasRow(of *informer, isWanted func(*ownWrite) bool) (isFound bool) {
-	eachRow(of, func(row *ownWrite) { isFound = isFound || isWanted(row) })
+func hasRow(of *healing.Informer, isWanted func(*ownwrites.Row) bool) (isFound bool) {
+	eachRow(of, func(row *ownwrites.Row) { isFound = isFound || isWanted(row) })
 	return isFound
 }
 
-func overlaidIn(of *informer) int32 {
-	return pointerAt[atomic.Int32](of.writes, "overlay.count").Load()
+func overlaidIn(of *healing.Informer) int32 {
+	return testkit.PointerAt[atomic.Int32](of.Writes, "overlay.count").Load()
 }
 
-func listsOf(of *informer) int {
-	defer lockOf(&of.progress)()
-	return *pointerAt[int](&of.progress, "lists")
+func listsOf(of *healing.Informer) int {
+	defer testkit.LockOf(&of.Progress)()
+	return *testkit.PointerAt[int](&of.Progress, "lists")
 }
 
-func verifiedAtOf(of *informer) *atomic.Pointer[time.Time] {
-	return pointerAt[atomic.Pointer[time.Time]](of.audit, "verifiedAt")
+func verifiedAtOf(of *healing.Informer) *atomic.Pointer[time.Time] {
+	return testkit.PointerAt[atomic.Pointer[time.Time]](of.Audit, "verifiedAt")
 }
 
 // backdateFailure moves the start of a failure back, instead of waiting for 90 seconds.
-func backdateFailure(of *informer) {
-	defer lockOf(&of.health)()
-	firstAt := pointerAt[time.Time](&of.health, "firstAt")
-	*firstAt = firstAt.Add(-stalledAfter)
+func backdateFailure(of *healing.Informer) {
+	defer testkit.LockOf(&of.Health)()
+	firstAt := testkit.PointerAt[time.Time](&of.Health, "firstAt")
+	*firstAt = firstAt.Add(-cachestate.StalledAfter)
 }
 
 // direct bypasses the manager.
@@ -373,7 +378,7 @@ func (o *operator) direct() client.Client {
 func (o *operator) isSkipped(name string) bool {
 	o.Helper()
 	o.queue.Add(o.request(name))
-	return receive(o.T, o.ended)
+	return testkit.Receive(o.T, o.ended)
 }
 
 // reconcile runs the work as a reconcile of the object "owner".
@@ -392,7 +397,7 @@ func (o *operator) write(send func(context.Context) error) {
 		err = send(ctx)
 		return reconcile.Result{}, nil
 	})
-	o.must(err)
+	o.Must(err)
 }
 
 func (o *operator) expectSkip(expected bool) {
@@ -405,13 +410,13 @@ func (o *operator) expectSkip(expected bool) {
 // expectWake waits for a reconcile that the test has not enqueued.
 func (o *operator) expectWake() {
 	o.Helper()
-	if receive(o.T, o.ended) {
+	if testkit.Receive(o.T, o.ended) {
 		o.Fatal("the gate has woken the object, and skipped it again")
 	}
 }
 
 func sumOf(t *testing.T, name string, values ...string) float64 {
-	return sumIn(t, metrics.Registry, name, values...)
+	return testkit.SumIn(t, metrics.Registry, name, values...)
 }
 
 // metric is sumOf for the series of this operator.
@@ -427,7 +432,7 @@ func (o *operator) expectMetric(expected float64, name string, values ...string)
 }
 
 func (o *operator) createChild(ctx context.Context) error {
-	return o.Create(ctx, configMap("child"))
+	return o.Create(ctx, testkit.ConfigMap("child"))
 }
 
 func isBeingDeleted(object metav1.Object) bool {

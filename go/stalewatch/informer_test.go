@@ -22,6 +22,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestNoReconcileWaitsForAVersionThatIsNoLongerServed(t *testing.T) {
@@ -42,26 +46,26 @@ func TestNoReconcileWaitsForAVersionThatIsNoLongerServed(t *testing.T) {
 		return object
 	}
 	o := start(t, setup{limits: polling})
-	o.must(live.Create(ctx, definition))
-	o.eventually("both versions are served", func() bool {
+	o.Must(live.Create(ctx, definition))
+	o.Eventually("both versions are served", func() bool {
 		_, errOld := o.manager.GetCache().GetInformer(ctx, gadget("v1", ""))
 		return errOld == nil && o.Create(ctx, gadget("v2", "a"), client.DryRunAll) == nil
 	})
-	o.must(live.Patch(ctx, definition, client.RawPatch(types.JSONPatchType, []byte(`[{"op":"replace","path":"/spec/versions/0/served","value":false}]`))))
-	o.eventually("the informer gets 404", func() bool {
-		return slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.group.name == o.name && each.isUnserved.Load() })
+	o.Must(live.Patch(ctx, definition, client.RawPatch(types.JSONPatchType, []byte(`[{"op":"replace","path":"/spec/versions/0/served","value":false}]`))))
+	o.Eventually("the informer gets 404", func() bool {
+		return slices.ContainsFunc(healing.AllInformers.List(), func(each *healing.Informer) bool { return each.Group.Name == o.name && each.IsUnserved.Load() })
 	})
 	o.write(func(ctx context.Context) error { return o.Create(ctx, gadget("v2", "a")) })
 	o.expectSkip(false)
-	o.expectMetric(1, "stalewatch_own_cache_state", "gadgets", stateOK)
+	o.expectMetric(1, "stalewatch_own_cache_state", "gadgets", cachestate.StateOK)
 }
 
 func TestAWriteProvesThatItsVersionIsServedAgain(t *testing.T) {
 	o := start(t, setup{})
-	o.write(func(ctx context.Context) error { return o.Create(ctx, configMap("first")) })
+	o.write(func(ctx context.Context) error { return o.Create(ctx, testkit.ConfigMap("first")) })
 	o.expectNothingKept()
 	o.hold()
-	o.informer().isUnserved.Store(true)
+	o.informer().IsUnserved.Store(true)
 	o.write(o.createChild)
 	o.expectSkip(true)
 }
@@ -109,7 +113,7 @@ func TestNoWriteAndNoEventNeedsTheLockOfAnInformer(t *testing.T) {
 func TestTheInformersRequestsReachTheServerUnchanged(t *testing.T) {
 	var watches atomic.Int32
 	o := start(t, setup{wrap: func(next http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(request *http.Request) (*http.Response, error) {
+		return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 			query := request.URL.Query()
 			if isProbe := strings.Contains(query.Get("fieldSelector"), "stalewatch-test"); !isProbe && query.Has("limit") && query.Get("limit") != "500" {
 				t.Error("the page size has changed:", request.URL)
@@ -136,7 +140,7 @@ func TestACacheWithItsOwnConfigurationIsNotWaitedFor(t *testing.T) {
 		options.NewCache = func(_ *rest.Config, options cache.Options) (cache.Cache, error) {
 			own := rest.CopyConfig(serverConfig)
 			own.Wrap(func(next http.RoundTripper) http.RoundTripper {
-				return roundTripper(func(request *http.Request) (*http.Response, error) {
+				return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 					// A reflector gives each watch a timeout.
 					if query := request.URL.Query(); query.Has("watch") && !query.Has("timeoutSeconds") {
 						requests.Add(1)
@@ -169,7 +173,7 @@ func TestAnInformerWithItsOwnSourceIsFollowedAndFreed(t *testing.T) {
 	o := start(t, setup{
 		limits: polling,
 		wrap: func(next http.RoundTripper) http.RoundTripper {
-			return roundTripper(func(request *http.Request) (*http.Response, error) {
+			return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 				if request.URL.Query().Get("resourceVersion") == "stalewatch-scope" {
 					t.Error("the package has sent a request:", request.URL)
 				}
@@ -189,12 +193,12 @@ func TestAnInformerWithItsOwnSourceIsFollowedAndFreed(t *testing.T) {
 		},
 	})
 	followed := o.informer()
-	o.eventually("the informer is followed", followed.receivesWrites)
+	o.Eventually("the informer is followed", followed.ReceivesWrites)
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)
 	o.release()
 	o.expectWake()
 	o.stop()
-	o.eventually("the informer is forgotten", func() bool { return !slices.Contains(allInformers.list(), followed) })
+	o.Eventually("the informer is forgotten", func() bool { return !slices.Contains(healing.AllInformers.List(), followed) })
 }

@@ -8,6 +8,8 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // LivenessCheck returns a check for the manager's AddHealthzCheck that fails only if a restart is the remedy: an event
@@ -26,7 +28,7 @@ func LivenessCheck(mgr manager.Manager, reconcileLimit time.Duration) healthz.Ch
 		mgr.GetLogger().Error(nil, "The liveness check sees nothing: pass the manager that stalewatch.NewManager returned")
 		return healthz.Ping
 	}
-	check := &liveness{group: home.group, elected: mgr.Elected()}
-	check.findHungController = func() string { return home.findHungController(reconcileLimit) }
-	return func(*http.Request) error { return check.evaluate(time.Now()) }
+	check := &healing.Liveness{Group: home.Group, Elected: mgr.Elected()}
+	check.FindHungController = func() string { return home.FindHungController(reconcileLimit) }
+	return func(*http.Request) error { return check.Evaluate(time.Now()) }
 }

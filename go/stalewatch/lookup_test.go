@@ -23,6 +23,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // asking looks a write up at once, and never gives up.
@@ -34,13 +40,13 @@ type lookupLog struct {
 }
 
 func (l *lookupLog) wrap(next http.RoundTripper) http.RoundTripper {
-	return roundTripper(func(request *http.Request) (*http.Response, error) {
+	return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 		if request.Method != http.MethodGet || !strings.HasSuffix(request.Header.Get("Accept"), "application/json") || request.URL.Query().Has("watch") {
 			return next.RoundTrip(request)
 		}
 		l.count.Add(1)
 		if status := l.status.Load(); status != 0 {
-			return jsonResponse(request, int(status)), nil
+			return apiserver.JSONResponse(request, int(status)), nil
 		}
 		return next.RoundTrip(request)
 	})
@@ -67,14 +73,14 @@ func (o *operator) expectRun() {
 func (o *operator) expectHeld() {
 	o.Helper()
 	followed := o.informer()
-	o.eventually("a list has found a difference", func() bool {
-		return hasRow(followed, func(row *ownWrite) bool { return fieldAt(row, "lookup.lacking").Len() > 0 })
+	o.Eventually("a list has found a difference", func() bool {
+		return hasRow(followed, func(row *ownwrites.Row) bool { return testkit.FieldAt(row, "lookup.lacking").Len() > 0 })
 	})
 }
 
 func TestAWriteThatReadsShowHoldsItsObjectOnlyBriefly(t *testing.T) {
 	inEachForm(t, func(t *testing.T, form form) {
-		o := start(t, setup{form: form, limits: testLimits{wait: time.Hour, hold: shortHold, check: time.Hour}})
+		o := start(t, setup{form: form, limits: testLimits{wait: time.Hour, hold: ownwrites.ShortHold, check: time.Hour}})
 		o.hold()
 		o.write(o.createChild)
 		seen := make(chan string, 1)
@@ -83,28 +89,28 @@ func TestAWriteThatReadsShowHoldsItsObjectOnlyBriefly(t *testing.T) {
 			return reconcile.Result{}, nil
 		}
 		o.expectRun()
-		if names := receive(t, seen); names != "child" {
+		if names := testkit.Receive(t, seen); names != "child" {
 			t.Errorf("the next reconcile sees %q", names)
 		}
 		o.expectSkip(false)
 		o.expectNothingKept()
 		o.expectMetric(0, "stalewatch_stale_sync_timeouts_total")
-		expectState(t, o.informer(), time.Now().Add(lagBudget+time.Second), stateLagging)
+		expectState(t, o.informer(), time.Now().Add(cachestate.LagBudget+time.Second), cachestate.StateLagging)
 	})
 }
 
 func TestAWriteThatReadsMayMissHoldsItsObjectUntilItArrives(t *testing.T) {
 	type ownCache struct{ cache.Cache }
 	for name, each := range map[string]writeCase{
-		"WaitForCache":      {setup{settings: Settings{WaitForCache: true}}, create(configMap("a"))},
-		"a custom informer": {setup{options: withOwnInformers}, create(configMap("a"))},
-		"a poorer form":     {setup{cached: []client.Object{unstructuredMap("")}}, create(configMap("a"))},
+		"WaitForCache":      {setup{settings: Settings{WaitForCache: true}}, create(testkit.ConfigMap("a"))},
+		"a custom informer": {setup{options: withOwnInformers}, create(testkit.ConfigMap("a"))},
+		"a poorer form":     {setup{cached: []client.Object{unstructuredMap("")}}, create(testkit.ConfigMap("a"))},
 		"a type of cache": {setup{options: func(options *manager.Options) {
 			options.NewCache = func(config *rest.Config, options cache.Options) (cache.Cache, error) {
 				created, err := cache.New(config, options)
 				return ownCache{created}, err
 			}
-		}}, create(configMap("a"))},
+		}}, create(testkit.ConfigMap("a"))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -148,8 +154,8 @@ func TestAReadShowsWhatAListHasFound(t *testing.T) {
 		"a graceful eviction":              {writeCase{existing(scheduledPod()), evict(nil)}, "terminating"},
 		"a binding":                        {writeCase{existing(pod()), bind}, "on node"},
 		"a binding out of the selector":    {writeCase{unscheduled, bind}, "nothing"},
-		"a collection":                     {writeCase{existing(configMap("a"), configMap("b")), deleteAll}, "nothing"},
-		"a collection with a finalizer":    {writeCase{existing(guarded(), configMap("b")), deleteAll}, "terminating"},
+		"a collection":                     {writeCase{existing(testkit.ConfigMap("a"), testkit.ConfigMap("b")), deleteAll}, "nothing"},
+		"a collection with a finalizer":    {writeCase{existing(guarded(), testkit.ConfigMap("b")), deleteAll}, "terminating"},
 		"a collection, unstructured":       {writeCase{in(unstructuredMap("")), deleteAll}, "terminating"},
 		"a collection, with only metadata": {writeCase{in(onlyMetadata()), deleteAll}, "terminating"},
 	} {
@@ -164,8 +170,8 @@ func TestAReadShowsWhatAListHasFound(t *testing.T) {
 				t.Errorf("after %d lists, a read shows %s", lookups.count.Load(), actual)
 			}
 			o.release()
-			o.eventually("the table is empty", func() bool {
-				return !hasRow(o.informer(), func(*ownWrite) bool { return true })
+			o.Eventually("the table is empty", func() bool {
+				return !hasRow(o.informer(), func(*ownwrites.Row) bool { return true })
 			})
 		})
 	}
@@ -189,13 +195,13 @@ func summaryOf(object client.Object, err error) string {
 }
 
 func TestAReadAsksForTheListItselfEvenIfTheCacheIsLate(t *testing.T) {
-	o, lookups := startAsking(t, existing(configMap("a"), configMap("b")))
+	o, lookups := startAsking(t, existing(testkit.ConfigMap("a"), testkit.ConfigMap("b")))
 	o.makeLate()
-	o.must(deleteAll(context.Background(), o))
+	o.Must(deleteAll(context.Background(), o))
 	if lookups.count.Load() != 0 {
 		t.Error("it lists although nothing is waiting")
 	}
-	o.eventually("a List is empty", func() bool { return o.names(context.Background(), &corev1.ConfigMapList{}) == "" })
+	o.Eventually("a List is empty", func() bool { return o.names(context.Background(), &corev1.ConfigMapList{}) == "" })
 	if count := lookups.count.Load(); count != 1 {
 		t.Error("lists:", count)
 	}
@@ -221,7 +227,7 @@ func TestAWriteThatCannotBeReadBackWaitsForTheWatch(t *testing.T) {
 	lookups.status.Store(http.StatusInternalServerError)
 	o.write(func(ctx context.Context) error { return evict(nil)(ctx, o) })
 	o.expectSkip(true)
-	o.eventually("the list has failed", func() bool { return o.hasLogged("Cannot read a write back") })
+	o.Eventually("the list has failed", func() bool { return o.HasLogged("Cannot read a write back") })
 	o.expectSkip(true)
 	o.release()
 	if o.expectWake(); lookups.count.Load() != 1 {
@@ -255,15 +261,15 @@ func TestAnUnknownOutcomeHoldsItsObjectUntilTheCacheHasIt(t *testing.T) {
 	byField := selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("spec.hostNetwork", "false")})
 	byField.cached = []client.Object{&corev1.Pod{}}
 	for name, each := range map[string]writeCase{
-		"no response": {answerOnce(func(*http.Response) (*http.Response, error) { return nil, lost }), create(configMap("a"))},
+		"no response": {answerOnce(func(*http.Response) (*http.Response, error) { return nil, lost }), create(testkit.ConfigMap("a"))},
 		"a broken body": {answerOnce(func(response *http.Response) (*http.Response, error) {
 			response.Body = io.NopCloser(iotest.ErrReader(lost))
 			return response, nil
-		}), create(configMap("a"))},
-		"a timeout of a create":                {withStatus(http.StatusGatewayTimeout), create(configMap("a"))},
-		"a timeout of a patch":                 {having(withStatus(http.StatusGatewayTimeout), configMap("a")), patch(`{"data":{"a":"b"}}`)},
-		"a timeout of a delete":                {having(withStatus(http.StatusGatewayTimeout), configMap("a")), remove(configMap("a"))},
-		"a collection that is refused halfway": {having(withStatus(http.StatusForbidden), configMap("a")), deleteAll},
+		}), create(testkit.ConfigMap("a"))},
+		"a timeout of a create":                {withStatus(http.StatusGatewayTimeout), create(testkit.ConfigMap("a"))},
+		"a timeout of a patch":                 {having(withStatus(http.StatusGatewayTimeout), testkit.ConfigMap("a")), patch(`{"data":{"a":"b"}}`)},
+		"a timeout of a delete":                {having(withStatus(http.StatusGatewayTimeout), testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"))},
+		"a collection that is refused halfway": {having(withStatus(http.StatusForbidden), testkit.ConfigMap("a")), deleteAll},
 		"a field that the response lacks":      {byField, create(pod())},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -277,7 +283,7 @@ func TestAnUnknownOutcomeHoldsItsObjectUntilTheCacheHasIt(t *testing.T) {
 			})
 			o.expectHeld()
 			o.expectSkip(true)
-			expectState(t, o.informer(), time.Now().Add(time.Minute), stateOK)
+			expectState(t, o.informer(), time.Now().Add(time.Minute), cachestate.StateOK)
 			o.release()
 			o.expectWake()
 		})
@@ -286,14 +292,14 @@ func TestAnUnknownOutcomeHoldsItsObjectUntilTheCacheHasIt(t *testing.T) {
 
 func TestAnUnknownOutcomeThatChangedNothingNeedsNoEvent(t *testing.T) {
 	with := withStatus(http.StatusGatewayTimeout)
-	with.existing = []client.Object{configMap("a")}
+	with.existing = []client.Object{testkit.ConfigMap("a")}
 	o, lookups := startAsking(t, with)
 	lookups.status.Store(http.StatusServiceUnavailable)
 	o.write(func(ctx context.Context) error {
-		_ = o.Create(ctx, configMap("a"))
+		_ = o.Create(ctx, testkit.ConfigMap("a"))
 		return nil
 	})
-	o.eventually("it has asked again", func() bool { return lookups.count.Load() > 1 })
+	o.Eventually("it has asked again", func() bool { return lookups.count.Load() > 1 })
 	o.expectSkip(true)
 	lookups.status.Store(0)
 	o.expectWake()
@@ -314,18 +320,18 @@ func TestAnUnknownOutcomeHasALimit(t *testing.T) {
 			return nil
 		})
 		o.expectRun()
-		o.eventually("the limit is reported", func() bool { return o.hasLogged("may never receive") })
-		o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", writeInDoubt)
+		o.Eventually("the limit is reported", func() bool { return o.HasLogged("may never receive") })
+		o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", telemetry.WriteInDoubt)
 	}
 }
 
 // startStandby has a synced cache, but runs no controller until the test makes it the leader.
 func startStandby(t *testing.T, with setup, options controller.Options) (o *operator, lookups *lookupLog, lead func() <-chan string) {
-	with.existing = []client.Object{configMap("old")}
+	with.existing = []client.Object{testkit.ConfigMap("old")}
 	o, lookups = startAsking(t, with)
 	// The operator's own controller must not take part.
 	o.expectSkip(false)
-	clusterOf(o.manager).election = &election{}
+	clusterOf(o.manager).Election = &ownwrites.Election{}
 	seen := make(chan string, 1)
 	gate := NewGate(o.name+"-leader", reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 		seen <- o.names(ctx, &corev1.ConfigMapList{})
@@ -346,15 +352,15 @@ func startStandby(t *testing.T, with setup, options controller.Options) (o *oper
 
 func TestANewLeaderWaitsForTheWritesOfThePreviousOne(t *testing.T) {
 	for expected, send := range map[string]func(*operator) error{
-		"new old": func(o *operator) error { return o.direct().Create(context.Background(), configMap("new")) },
-		"":        func(o *operator) error { return o.direct().Delete(context.Background(), configMap("old")) },
+		"new old": func(o *operator) error { return o.direct().Create(context.Background(), testkit.ConfigMap("new")) },
+		"":        func(o *operator) error { return o.direct().Delete(context.Background(), testkit.ConfigMap("old")) },
 	} {
 		o, _, lead := startStandby(t, setup{}, controller.Options{})
-		o.must(send(o))
+		o.Must(send(o))
 		lead()
 		o.expectHeld()
 		o.release()
-		if names := receive(t, lead()); names != expected {
+		if names := testkit.Receive(t, lead()); names != expected {
 			t.Errorf("it sees %q, expected %q", names, expected)
 		}
 	}
@@ -362,8 +368,8 @@ func TestANewLeaderWaitsForTheWritesOfThePreviousOne(t *testing.T) {
 
 func TestANewLeaderWithACurrentCacheNeedsNoEvent(t *testing.T) {
 	o, _, lead := startStandby(t, setup{}, controller.Options{})
-	o.must(o.direct().Create(context.Background(), pod()))
-	receive(t, lead())
+	o.Must(o.direct().Create(context.Background(), pod()))
+	testkit.Receive(t, lead())
 }
 
 func TestANewLeaderWhoseCacheHasNoVersionsWaitsOnlyForMissingObjects(t *testing.T) {
@@ -372,19 +378,19 @@ func TestANewLeaderWhoseCacheHasNoVersionsWaitsOnlyForMissingObjects(t *testing.
 		return item, nil
 	}})
 	o, _, lead := startStandby(t, unversioned, controller.Options{})
-	o.must(o.direct().Create(context.Background(), pod()))
-	receive(t, lead())
+	o.Must(o.direct().Create(context.Background(), pod()))
+	testkit.Receive(t, lead())
 
 	o, _, lead = startStandby(t, unversioned, controller.Options{})
-	o.must(o.direct().Create(context.Background(), configMap("new")))
+	o.Must(o.direct().Create(context.Background(), testkit.ConfigMap("new")))
 	lead()
 	o.expectHeld()
 }
 
 func TestAControllerThatRunsOnStandbyWaitsForNoLeader(t *testing.T) {
 	o, lookups, lead := startStandby(t, setup{}, controller.Options{NeedLeaderElection: new(bool)})
-	o.must(o.direct().Create(context.Background(), configMap("new")))
-	if names := receive(t, lead()); names != "old" || lookups.count.Load() > 0 {
+	o.Must(o.direct().Create(context.Background(), testkit.ConfigMap("new")))
+	if names := testkit.Receive(t, lead()); names != "old" || lookups.count.Load() > 0 {
 		t.Errorf("it sees %q after %d lists", names, lookups.count.Load())
 	}
 }
@@ -397,7 +403,7 @@ func TestAManagerNotesItsElection(t *testing.T) {
 		}
 	}})
 	o.expectSkip(false)
-	if won := clusterOf(o.manager).election; len(won.win(nil)) > 1 || !won.isWon() {
+	if won := clusterOf(o.manager).Election; len(won.Win(nil)) > 1 || !won.IsWon() {
 		t.Errorf("the election is %+v", won)
 	}
 }

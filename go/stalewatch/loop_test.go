@@ -14,6 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/testkit"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
 const changesMetric = "stalewatch_change_reconciles_total"
@@ -38,14 +41,14 @@ func TestOnlyWritesThatGetNowhereAreALoop(t *testing.T) {
 				}
 				return reconcile.Result{}, o.manager.GetClient().Update(ctx, object)
 			}))
-			o.must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
+			o.Must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
 				WithOptions(gate.Options(o.manager)).Complete(gate))
-			o.eventually("all steps", func() bool { return calls.Load() > steps })
-			if own := o.metric(changesMetric, originOwnWrite, "secrets"); own < steps-3 {
+			o.Eventually("all steps", func() bool { return calls.Load() > steps })
+			if own := o.metric(changesMetric, triggers.OriginOwnWrite, "secrets"); own < steps-3 {
 				t.Errorf("%v reconciles count as own writes", own)
 			}
 			hasLoop := o.metric("stalewatch_write_loop_objects") == 1
-			if isLogged := o.hasLogged("Object is in a write loop"); hasLoop != isLoop || isLogged != isLoop {
+			if isLogged := o.HasLogged("Object is in a write loop"); hasLoop != isLoop || isLogged != isLoop {
 				t.Errorf("counted: %v, logged: %v", hasLoop, isLogged)
 			}
 		})
@@ -59,18 +62,18 @@ func TestAMappedEventCountsUnderItsType(t *testing.T) {
 	toA := handler.EnqueueRequestsFromMapFunc(func(context.Context, client.Object) []reconcile.Request {
 		return []reconcile.Request{o.request("a")}
 	})
-	o.must(builder.ControllerManagedBy(o.manager).Named(o.name+"-real").For(&corev1.Secret{}).
+	o.Must(builder.ControllerManagedBy(o.manager).Named(o.name+"-real").For(&corev1.Secret{}).
 		Watches(&corev1.ConfigMap{}, toA).WithOptions(gate.Options(o.manager)).Complete(gate))
-	o.eventually("first list", func() bool { return o.metric("stalewatch_work_reconciles_total", "first_list") > 0 })
+	o.Eventually("first list", func() bool { return o.metric("stalewatch_work_reconciles_total", "first_list") > 0 })
 	created := 0
-	o.eventually("event", func() bool {
+	o.Eventually("event", func() bool {
 		created++
-		o.must(o.direct().Create(context.Background(), configMap("noise-"+strconv.Itoa(created))))
+		o.Must(o.direct().Create(context.Background(), testkit.ConfigMap("noise-"+strconv.Itoa(created))))
 		return o.metric(changesMetric, "event", "configmaps") > 0
 	})
-	o.must(o.direct().Create(context.Background(), secret("b")))
-	o.eventually("spec", func() bool { return o.metric(changesMetric, "spec", "secrets") > 0 })
-	if o.metric(changesMetric, originOwnWrite) > 0 {
+	o.Must(o.direct().Create(context.Background(), secret("b")))
+	o.Eventually("spec", func() bool { return o.metric(changesMetric, "spec", "secrets") > 0 })
+	if o.metric(changesMetric, triggers.OriginOwnWrite) > 0 {
 		t.Error("a change by another client counts as an own write")
 	}
 }

@@ -16,6 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
@@ -65,22 +70,22 @@ func (s Settings) NewManager(name string, config *rest.Config, options manager.O
 	return newManager(name, config, options, chosen)
 }
 
-func (s Settings) policy(logger logr.Logger) (policy, error) {
+func (s Settings) policy(logger logr.Logger) (coverage.Policy, error) {
 	if logger.GetSink() == nil {
 		logger = log.Log
 	}
-	waits, err := newLimits(s.MaxWait)
-	chosen := policy{
-		healing: newHealingPolicy(s.AuditEvery, !s.DisableWatchRenewal, logger),
-		writes:  writePolicy{limits: waits, delaysReads: !s.DisableReadWait, waitsForCache: s.WaitForCache},
+	waits, err := ownwrites.NewLimits(s.MaxWait)
+	chosen := coverage.Policy{
+		Healing: healing.NewPolicy(s.AuditEvery, !s.DisableWatchRenewal, logger),
+		Writes:  ownwrites.Policy{Limits: waits, DelaysReads: !s.DisableReadWait, WaitsForCache: s.WaitForCache},
 	}
 	for _, object := range s.Exempt {
-		chosen.exempt = append(chosen.exempt, object)
+		chosen.Exempt = append(chosen.Exempt, object)
 	}
 	return chosen, err
 }
 
-func newManager(name string, config *rest.Config, options manager.Options, with policy) (manager.Manager, error) {
+func newManager(name string, config *rest.Config, options manager.Options, with coverage.Policy) (manager.Manager, error) {
 	options.Cache.Scheme = cmp.Or(options.Cache.Scheme, options.Scheme)
 	cluster, config, err := cover(name, config, &options.Cache, with, nil)
 	if err != nil {
@@ -89,25 +94,25 @@ func newManager(name string, config *rest.Config, options manager.Options, with 
 	noteDisabled(cluster, options.Client.Cache)
 	options.NewCache = wrapNewCache(cluster, options.NewCache)
 	registerMetrics()
-	exportProgram(name)
+	telemetry.ExportProgram(name)
 
-	options.Client.HTTPClient = cluster.wrapClient(options.Client.HTTPClient)
+	options.Client.HTTPClient = cluster.WrapClient(options.Client.HTTPClient)
 	baseContext := options.BaseContext
 	if baseContext == nil {
 		baseContext = context.Background
 	}
-	options.BaseContext = func() context.Context { return cluster.intoContext(baseContext()) }
+	options.BaseContext = func() context.Context { return cluster.IntoContext(baseContext()) }
 	created, err := manager.New(config, options)
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
+	if err := cluster.Connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	if options.LeaderElection {
-		cluster.election = &election{}
+		cluster.Election = &ownwrites.Election{}
 		noteWin := func(context.Context) error {
-			cluster.election.win(cluster.group)
+			cluster.Election.Win(cluster.Group)
 			return nil
 		}
 		if err := created.Add(manager.RunnableFunc(noteWin)); err != nil {
@@ -120,20 +125,20 @@ func newManager(name string, config *rest.Config, options manager.Options, with 
 // clusterManager lets Gate.Options find the cluster before the first reconcile brings a context.
 type clusterManager struct {
 	manager.Manager
-	cluster    *cluster
+	cluster    *coverage.Cluster
 	hasStarted atomic.Bool
 }
 
 func (m *clusterManager) Start(ctx context.Context) error {
 	// A second call fails at once, and must not end what the first one is running.
 	if !m.hasStarted.Swap(true) {
-		defer m.cluster.stop()
+		defer m.cluster.Stop()
 	}
 	return m.Manager.Start(ctx)
 }
 
 // clusterOf returns nil unless the manager is the very one that NewManager has returned.
-func clusterOf(mgr manager.Manager) *cluster {
+func clusterOf(mgr manager.Manager) *coverage.Cluster {
 	if own, ok := mgr.(*clusterManager); ok {
 		return own.cluster
 	}
@@ -141,4 +146,4 @@ func clusterOf(mgr manager.Manager) *cluster {
 }
 
 // registerMetrics is not an init function, so that a program can register a metric of the same name first, and keep it.
-var registerMetrics = sync.OnceFunc(func() { registerMetricsWith(metrics.Registry, log.Log) })
+var registerMetrics = sync.OnceFunc(func() { telemetry.Register(metrics.Registry, log.Log) })

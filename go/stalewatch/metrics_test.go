@@ -19,6 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 type family struct {
@@ -28,24 +33,24 @@ type family struct {
 }
 
 func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
-	o := start(t, setup{existing: []client.Object{configMap("owner")}})
-	o.must(o.Create(context.Background(), configMap("unattributed")))
+	o := start(t, setup{existing: []client.Object{testkit.ConfigMap("owner")}})
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("unattributed")))
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
 	})
-	changeReconciles.WithLabelValues("", "", "", "")
-	changeSeconds.WithLabelValues("", "", "", "")
+	telemetry.ChangeReconciles.WithLabelValues("", "", "", "")
+	telemetry.ChangeSeconds.WithLabelValues("", "", "", "")
 	noteRewound(o.informer())
 	verifiedAtOf(o.informer()).Store(&time.Time{})
-	readWaits.WithLabelValues("", "", "", "")
-	correctedReads.WithLabelValues("", "", "")
+	telemetry.ReadWaits.WithLabelValues("", "", "", "")
+	telemetry.CorrectedReads.WithLabelValues("", "", "")
 	text, err := os.ReadFile("testdata/library-metrics.json")
-	o.must(err)
+	o.Must(err)
 	var expected map[string]family
-	o.must(json.Unmarshal(text, &expected))
+	o.Must(json.Unmarshal(text, &expected))
 
 	gathered, err := metrics.Registry.Gather()
-	o.must(err)
+	o.Must(err)
 	actual := map[string]family{}
 	for _, each := range gathered {
 		found := family{Type: strings.ToLower(each.GetType().String())}
@@ -77,17 +82,17 @@ func TestEachCacheHasAVersionAndAScope(t *testing.T) {
 	o := start(t, setup{cached: []client.Object{&corev1.ConfigMap{}, onlyMetadata()}, cache: func(namespace string) cache.Options {
 		return cache.Options{SyncPeriod: &period, DefaultNamespaces: map[string]cache.Config{namespace: gold}}
 	}})
-	written := configMap("a", "gold")
-	o.must(o.Create(context.Background(), written))
-	o.eventually("the version is that of the write", func() bool {
-		return o.metric("store_resource_version", "v1", "configmaps") == float64(parseVersion(written.ResourceVersion))
+	written := testkit.ConfigMap("a", "gold")
+	o.Must(o.Create(context.Background(), written))
+	o.Eventually("the version is that of the write", func() bool {
+		return o.metric("store_resource_version", "v1", "configmaps") == float64(apiserver.ParseVersion(written.ResourceVersion))
 	})
 	o.expectMetric(2, "stalewatch_cache_scope_info", "gold=yes")
-	o.eventually("the object is counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 1 })
-	o.must(o.Delete(context.Background(), written))
-	o.eventually("it's no longer counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 0 })
+	o.Eventually("the object is counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 1 })
+	o.Must(o.Delete(context.Background(), written))
+	o.Eventually("it's no longer counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 0 })
 	o.expectMetric(1, "stalewatch_cache_scope_info", "gold=yes", o.name+"-2")
-	o.eventually("the period is exported", func() bool { return o.metric("stalewatch_sync_period_seconds") == 120 })
+	o.Eventually("the period is exported", func() bool { return o.metric("stalewatch_sync_period_seconds") == 120 })
 }
 
 func TestTheVersionIsAMetric(t *testing.T) {
@@ -159,7 +164,7 @@ func TestThePeriodIsThatOfTheReconciledType(t *testing.T) {
 	field.Set(reflect.ValueOf(&period))
 	for name, expected := range map[string]float64{"map": 60, "secret": 10 * 3600} {
 		o := start(t, setup{
-			existing: []client.Object{configMap("map"), secret("secret")},
+			existing: []client.Object{testkit.ConfigMap("map"), secret("secret")},
 			cached:   []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}},
 			cache: func(string) cache.Options {
 				return cache.Options{ByObject: map[client.Object]cache.ByObject{&corev1.ConfigMap{}: ofType}}
@@ -170,7 +175,7 @@ func TestThePeriodIsThatOfTheReconciledType(t *testing.T) {
 	}
 }
 
-func noteRewound(of *informer) {
-	defer lockOf(&of.progress)()
-	*pointerAt[bool](&of.progress, "isRewound") = true
+func noteRewound(of *healing.Informer) {
+	defer testkit.LockOf(&of.Progress)()
+	*testkit.PointerAt[bool](&of.Progress, "isRewound") = true
 }

@@ -11,6 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/gating"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
 // Options returns the options for the gate's controller. Their queue keeps an object from the workers while it must
@@ -30,7 +34,7 @@ func (g *Gate[request]) Options(
 		options = own[len(own)-1]
 	}
 	yes := true
-	g.core.needsElection.Store(*cmp.Or(options.NeedLeaderElection, mgr.GetControllerOptions().NeedLeaderElection, &yes))
+	g.core.NeedsElection.Store(*cmp.Or(options.NeedLeaderElection, mgr.GetControllerOptions().NeedLeaderElection, &yes))
 	newQueue := options.NewQueue
 	if newQueue == nil {
 		newQueue = defaultQueue(mgr, options)
@@ -39,14 +43,14 @@ func (g *Gate[request]) Options(
 		name string, limiter workqueue.TypedRateLimiter[request],
 	) workqueue.TypedRateLimitingInterface[request] {
 		if limiter != nil {
-			limiter = notingLimiter[request]{TypedRateLimiter: limiter, causes: &g.core.causes}
+			limiter = notingLimiter[request]{TypedRateLimiter: limiter, causes: &g.core.Causes}
 		}
 		queue := newQueue(name, limiter)
 		prioritized, hasPriorities := queue.(priorityqueue.PriorityQueue[request])
-		wrapped := g.core.wrapQueue(clusterOf(mgr), mgr.GetLogger(), queue, hasPriorities)
+		wrapped := g.core.WrapQueue(clusterOf(mgr), mgr.GetLogger(), queue, hasPriorities)
 		// Event handlers ask a queue for its kind, so only a priority queue may look like one.
-		if gated, isGated := wrapped.(*gatedQueue[request]); isGated && hasPriorities {
-			return &gatedPriorityQueue[request]{gatedQueue: gated, prioritized: prioritized}
+		if gated, isGated := wrapped.(*gating.GatedQueue[request]); isGated && hasPriorities {
+			return &gatedPriorityQueue[request]{GatedQueue: gated, prioritized: prioritized}
 		}
 		return wrapped
 	}
@@ -56,17 +60,17 @@ func (g *Gate[request]) Options(
 // notingLimiter notes when each retry is due.
 type notingLimiter[request comparable] struct {
 	workqueue.TypedRateLimiter[request]
-	causes *causes[request]
+	causes *triggers.Causes[request]
 }
 
 func (l notingLimiter[request]) When(req request) time.Duration {
 	delay := l.TypedRateLimiter.When(req)
-	l.causes.addRetry(req, currentMoment()+delay)
+	l.causes.AddRetry(req, clock.Now()+delay)
 	return delay
 }
 
 type gatedPriorityQueue[request comparable] struct {
-	*gatedQueue[request]
+	*gating.GatedQueue[request]
 	prioritized priorityqueue.PriorityQueue[request]
 }
 
@@ -75,12 +79,12 @@ var _ priorityqueue.PriorityQueue[string] = (*gatedPriorityQueue[string])(nil)
 func (q *gatedPriorityQueue[request]) AddWithOpts(options priorityqueue.AddOpts, requests ...request) {
 	if options.After <= 0 && !options.RateLimited {
 		for _, req := range requests {
-			q.noteAdd(req, priorityOf(options) == handler.LowPriority)
+			q.NoteAdd(req, priorityOf(options) == handler.LowPriority)
 		}
 	}
 	q.prioritized.AddWithOpts(options, requests...)
 }
 
 func (q *gatedPriorityQueue[request]) GetWithPriority() (request, int, bool) {
-	return q.next(q.prioritized.GetWithPriority)
+	return q.Next(q.prioritized.GetWithPriority)
 }

@@ -21,6 +21,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 const correctedMetric = "stalewatch_corrected_reads_total"
@@ -29,10 +32,10 @@ const correctedMetric = "stalewatch_corrected_reads_total"
 func (o *operator) names(ctx context.Context, list client.ObjectList, options ...client.ListOption) string {
 	o.Helper()
 	// With several namespaces, controller-runtime 0.20 appends to what the list already has.
-	o.must(meta.SetList(list, nil))
-	o.must(o.manager.GetCache().List(ctx, list, options...))
+	o.Must(meta.SetList(list, nil))
+	o.Must(o.manager.GetCache().List(ctx, list, options...))
 	var names []string
-	o.must(meta.EachListItem(list, func(item runtime.Object) error {
+	o.Must(meta.EachListItem(list, func(item runtime.Object) error {
 		object := item.(client.Object)
 		names = append(names, object.GetName()+map[bool]string{true: "†"}[isBeingDeleted(object)])
 		return nil
@@ -50,16 +53,16 @@ func (o *operator) expectNames(expected string, list client.ObjectList, options 
 
 func (o *operator) expectNoWaits() {
 	o.Helper()
-	for _, each := range allInformers.list() {
-		if each.group.ofManager() == clusterOf(o.manager).group && pointerAt[atomic.Int32](each.writes, "awaitedCount").Load() > 0 {
-			o.Errorf("reads of %+v have to wait", each.scope.Load())
+	for _, each := range healing.AllInformers.List() {
+		if each.Group.OfManager() == clusterOf(o.manager).Group && testkit.PointerAt[atomic.Int32](each.Writes, "awaitedCount").Load() > 0 {
+			o.Errorf("reads of %+v have to wait", each.Scope.Load())
 		}
 	}
 }
 
 func (o *operator) expectEmptyOverlay() {
 	o.Helper()
-	o.eventually("the overlay is empty", func() bool { return overlaidIn(o.informer()) == 0 })
+	o.Eventually("the overlay is empty", func() bool { return overlaidIn(o.informer()) == 0 })
 }
 
 func inTurn(sends ...func(context.Context, *operator) error) func(context.Context, *operator) error {
@@ -82,25 +85,25 @@ func TestAReadShowsAtOnce(t *testing.T) {
 		send     func(context.Context, *operator) error
 		expected string
 	}{
-		"a create":                      {setup{}, create(configMap("a")), "a"},
+		"a create":                      {setup{}, create(testkit.ConfigMap("a")), "a"},
 		"a create in JSON":              {setup{}, create(unstructuredMap("a")), "a"},
-		"no dry run":                    {setup{}, create(configMap("a"), client.DryRunAll), ""},
-		"no dry run of a delete":        {existing(configMap("a")), remove(configMap("a"), client.DryRunAll), "a"},
-		"a delete":                      {existing(configMap("a")), remove(configMap("a")), ""},
-		"a create and its delete":       {setup{}, inTurn(create(configMap("a")), remove(configMap("a"))), ""},
-		"a name that is used again":     {existing(configMap("a")), inTurn(remove(configMap("a")), create(configMap("a"))), "a"},
-		"a terminating object":          {existing(guarded()), remove(configMap("a")), "a†"},
-		"the last finalizer":            {existing(guarded()), inTurn(remove(configMap("a")), patch(`{"metadata":{"finalizers":null}}`)), ""},
+		"no dry run":                    {setup{}, create(testkit.ConfigMap("a"), client.DryRunAll), ""},
+		"no dry run of a delete":        {existing(testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"), client.DryRunAll), "a"},
+		"a delete":                      {existing(testkit.ConfigMap("a")), remove(testkit.ConfigMap("a")), ""},
+		"a create and its delete":       {setup{}, inTurn(create(testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"))), ""},
+		"a name that is used again":     {existing(testkit.ConfigMap("a")), inTurn(remove(testkit.ConfigMap("a")), create(testkit.ConfigMap("a"))), "a"},
+		"a terminating object":          {existing(guarded()), remove(testkit.ConfigMap("a")), "a†"},
+		"the last finalizer":            {existing(guarded()), inTurn(remove(testkit.ConfigMap("a")), patch(`{"metadata":{"finalizers":null}}`)), ""},
 		"a graceful delete":             {existing(scheduledPod()), remove(pod()), "a†"},
 		"a forced delete":               {existing(scheduledPod()), remove(pod(), client.GracePeriodSeconds(0)), ""},
-		"a selected object":             {selecting(gold), inTurn(create(configMap("a", "gold")), create(configMap("b"))), "a"},
-		"a lost label":                  {selecting(gold, configMap("a", "gold")), patch(`{"metadata":{"labels":null}}`), ""},
-		"a gained label":                {selecting(gold, configMap("a")), patch(`{"metadata":{"labels":{"gold":"yes"}}}`), "a"},
+		"a selected object":             {selecting(gold), inTurn(create(testkit.ConfigMap("a", "gold")), create(testkit.ConfigMap("b"))), "a"},
+		"a lost label":                  {selecting(gold, testkit.ConfigMap("a", "gold")), patch(`{"metadata":{"labels":null}}`), ""},
+		"a gained label":                {selecting(gold, testkit.ConfigMap("a")), patch(`{"metadata":{"labels":{"gold":"yes"}}}`), "a"},
 		"a selected field":              {onNode("node"), create(scheduledPod()), "a"},
 		"no other value of a field":     {onNode("other"), create(scheduledPod()), ""},
 		"no Pod without a node":         {onNode("node"), create(pod()), ""},
-		"one of several namespaces":     {setup{cache: inNamespaces("default", "own")}, create(configMap("a")), "a"},
-		"a namespace beside all others": {setup{cache: inNamespaces(cache.AllNamespaces, "own")}, create(configMap("a")), "a"},
+		"one of several namespaces":     {setup{cache: inNamespaces("default", "own")}, create(testkit.ConfigMap("a")), "a"},
+		"a namespace beside all others": {setup{cache: inNamespaces(cache.AllNamespaces, "own")}, create(testkit.ConfigMap("a")), "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,7 +114,7 @@ func TestAReadShowsAtOnce(t *testing.T) {
 				object, list = &corev1.Pod{}, &corev1.PodList{}
 			}
 			o.hold()
-			o.must(each.send(context.Background(), o))
+			o.Must(each.send(context.Background(), o))
 			o.expectNoWaits()
 			o.expectNames(each.expected, list, client.InNamespace(o.name))
 			err := o.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
@@ -119,7 +122,7 @@ func TestAReadShowsAtOnce(t *testing.T) {
 				t.Errorf("a Get returns %v and %v", object, err)
 			}
 			o.release()
-			o.eventually("the writes have arrived", func() bool { return o.informer().lag(time.Now()).missing == 0 })
+			o.Eventually("the writes have arrived", func() bool { return o.informer().Lag(time.Now()).Missing == 0 })
 			o.expectNames(each.expected, list, client.InNamespace(o.name))
 		})
 	}
@@ -130,9 +133,9 @@ func TestATerminatingNamespaceIsNotTakenForGone(t *testing.T) {
 	o := start(t, setup{cached: []client.Object{&corev1.Namespace{}}})
 	o.hold()
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}
-	o.must(o.manager.GetClient().Delete(context.Background(), namespace))
+	o.Must(o.manager.GetClient().Delete(context.Background(), namespace))
 	o.expectNoWaits()
-	o.must(o.manager.GetCache().Get(context.Background(), o.request(o.name).NamespacedName, namespace))
+	o.Must(o.manager.GetCache().Get(context.Background(), o.request(o.name).NamespacedName, namespace))
 	if !isBeingDeleted(namespace) {
 		t.Error("it isn't terminating")
 	}
@@ -141,17 +144,17 @@ func TestATerminatingNamespaceIsNotTakenForGone(t *testing.T) {
 func TestAListAppliesItsOptionsToPendingWrites(t *testing.T) {
 	t.Parallel()
 	inTeam := func(name, team string, labels ...string) *corev1.ConfigMap {
-		object := configMap(name, labels...)
+		object := testkit.ConfigMap(name, labels...)
 		object.Data = map[string]string{"team": team}
 		return object
 	}
 	o := start(t, setup{existing: []client.Object{inTeam("moved", "old", "silver"), inTeam("kept", "old"), inTeam("gone", "old")}})
 	ctx := context.Background()
-	o.must(o.manager.GetFieldIndexer().IndexField(ctx, &corev1.ConfigMap{}, "team", func(object client.Object) []string {
+	o.Must(o.manager.GetFieldIndexer().IndexField(ctx, &corev1.ConfigMap{}, "team", func(object client.Object) []string {
 		return []string{object.(*corev1.ConfigMap).Data["team"]}
 	}))
 	o.hold()
-	o.must(errors.Join(o.Update(ctx, inTeam("moved", "new", "gold")), o.Create(ctx, inTeam("added", "new")), o.Delete(ctx, configMap("gone"))))
+	o.Must(errors.Join(o.Update(ctx, inTeam("moved", "new", "gold")), o.Create(ctx, inTeam("added", "new")), o.Delete(ctx, testkit.ConfigMap("gone"))))
 	list := &corev1.ConfigMapList{}
 	o.expectNames("added kept moved", list)
 	o.expectNames("moved", list, client.HasLabels{"gold"})
@@ -165,7 +168,7 @@ func TestAListAppliesItsOptionsToPendingWrites(t *testing.T) {
 	if o.List(ctx, list, client.MatchingFields{"unindexed": "a"}) == nil {
 		t.Error("a field without an index is no error")
 	}
-	if stored := o.informer().store().ListKeys(); len(stored) != 3 || slices.Contains(stored, o.name+"/added") {
+	if stored := o.informer().Store().ListKeys(); len(stored) != 3 || slices.Contains(stored, o.name+"/added") {
 		t.Errorf("the store has %v", stored)
 	}
 }
@@ -179,19 +182,19 @@ func TestAPendingWriteLooksLikeItsEventInEveryFormAndCache(t *testing.T) {
 	}
 	o := start(t, setup{cached: []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()}, cache: selecting(cache.Config{Transform: marks}).cache})
 	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}, DefaultUnsafeDisableDeepCopy: &yes})
-	o.must(err)
+	o.Must(err)
 	o.startSecond(second, nil)
 	ctx, key := context.Background(), o.request("a").NamespacedName
 	kind := corev1.SchemeGroupVersion.WithKind("ConfigMapList")
 	readAll := func() (all []runtime.Object) {
 		for _, object := range []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()} {
-			o.must(o.manager.GetCache().Get(ctx, key, object))
+			o.Must(o.manager.GetCache().Get(ctx, key, object))
 			all = append(all, object.DeepCopyObject())
 			object.GetLabels()["gold"] = "changed by the caller"
 		}
 		for _, list := range []client.ObjectList{&corev1.ConfigMapList{}, &unstructured.UnstructuredList{}, &metav1.PartialObjectMetadataList{}} {
 			list.GetObjectKind().SetGroupVersionKind(kind)
-			o.must(o.manager.GetCache().List(ctx, list))
+			o.Must(o.manager.GetCache().List(ctx, list))
 			all = append(all, list)
 		}
 		return all
@@ -199,20 +202,20 @@ func TestAPendingWriteLooksLikeItsEventInEveryFormAndCache(t *testing.T) {
 	o.hold()
 	written := unstructuredMap("a")
 	written.SetLabels(map[string]string{"gold": "yes"})
-	o.must(o.Create(ctx, written))
+	o.Must(o.Create(ctx, written))
 	o.expectNoWaits()
 	for range 2 {
 		object := &corev1.ConfigMap{}
-		if o.must(second.Get(ctx, key, object)); object.Labels["gold"] != "yes" || object.Annotations != nil {
+		if o.Must(second.Get(ctx, key, object)); object.Labels["gold"] != "yes" || object.Annotations != nil {
 			t.Errorf("the further cache has %v", object)
 		}
 		object.Labels["gold"] = "changed by the caller"
 	}
 	pending := readAll()
 	o.release()
-	o.eventually("all have arrived", func() bool {
-		return !slices.ContainsFunc(allInformers.list(), func(each *informer) bool {
-			return each.group.name == o.name && overlaidIn(each) > 0
+	o.Eventually("all have arrived", func() bool {
+		return !slices.ContainsFunc(healing.AllInformers.List(), func(each *healing.Informer) bool {
+			return each.Group.Name == o.name && overlaidIn(each) > 0
 		})
 	})
 	for index, arrived := range readAll() {
@@ -236,7 +239,7 @@ func TestCorrectedReadsAreCountedAndTraced(t *testing.T) {
 	})
 	o.expectMetric(2, correctedMetric, "configmaps")
 	o.expectMetric(-1, readWaitsMetric)
-	if count := span.(*recordedSpan).value("stalewatch.corrected_reads"); count != "2" {
+	if count := span.(*testkit.RecordedSpan).Value("stalewatch.corrected_reads"); count != "2" {
 		t.Errorf("the span says %q", count)
 	}
 	o.release()
@@ -263,7 +266,7 @@ func TestAReadWithNothingPendingAllocatesNothingMore(t *testing.T) {
 	covered := &coveredCache{Cache: emptyCache{}, cluster: clusterOf(o.manager)}
 	object, list := &corev1.ConfigMap{}, &corev1.ConfigMapList{}
 	// The count is that of the whole process, so a busy moment elsewhere can add to it.
-	o.eventually("a Get and a List allocate nothing", func() bool {
+	o.Eventually("a Get and a List allocate nothing", func() bool {
 		return testing.AllocsPerRun(1000, func() {
 			_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
 			_ = covered.List(context.Background(), list)

@@ -12,6 +12,9 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/gating"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
 )
 
 // Gate delays the reconcile of an object while a cache lacks what an earlier reconcile of that object has written. That
@@ -24,7 +27,7 @@ type Gate[request comparable] struct {
 	// have had. Its reads return just what the cache has. Set it before the manager starts.
 	MeasureOnly bool
 
-	core       *gate[request]
+	core       *gating.Gate[request]
 	reconciler reconcile.TypedReconciler[request]
 }
 
@@ -33,11 +36,11 @@ type Gate[request comparable] struct {
 func NewGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
 	registerMetrics()
 	created := &Gate[request]{reconciler: reconciler}
-	created.core = newGate(name, framework[request]{
-		nameOf:          nameOfRequest[request],
-		addWithPriority: addWithPriority[request],
-		isTerminal:      func(err error) bool { return errors.Is(err, reconcile.TerminalError(nil)) },
-		isMeasureOnly:   func() bool { return created.MeasureOnly },
+	created.core = gating.New(name, gating.Framework[request]{
+		NameOf:          nameOfRequest[request],
+		AddWithPriority: addWithPriority[request],
+		IsTerminal:      func(err error) bool { return errors.Is(err, reconcile.TerminalError(nil)) },
+		IsMeasureOnly:   func() bool { return created.MeasureOnly },
 	})
 	return created
 }
@@ -49,14 +52,14 @@ func nameOfRequest[request comparable](req request) (types.NamespacedName, bool)
 
 // String names the Source in the log of the controller.
 func (g *Gate[request]) String() string {
-	return "stalewatch gate: " + g.core.name
+	return "stalewatch gate: " + g.core.Name
 }
 
 // Start implements source.TypedSource, for a controller that cannot use [Gate.Options]. Pass the gate to
 // WatchesRawSource then, so that it can enqueue an object when the cache has caught up. Such a controller sees each
 // delayed reconcile as one that has done nothing, which loses the object's priority and can reset its backoff.
 func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimitingInterface[request]) error {
-	return g.core.startAsSource(ctx, queue)
+	return g.core.StartAsSource(ctx, queue)
 }
 
 // Reconcile implements reconcile.TypedReconciler.
@@ -65,9 +68,9 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 	if _, err := logr.FromContext(ctx); err != nil {
 		ctx = log.IntoContext(ctx, log.Log)
 	}
-	ended, err := g.core.run(ctx, req, func(ctx context.Context) (gateResult, error) {
+	ended, err := g.core.Run(ctx, req, func(ctx context.Context) (gating.Result, error) {
 		result, err = g.reconciler.Reconcile(ctx, req)
-		return gateResult{Requeue: result.Requeue, RequeueAfter: result.RequeueAfter}, err
+		return gating.Result{Requeue: result.Requeue, RequeueAfter: result.RequeueAfter}, err
 	})
 	result.Requeue, result.RequeueAfter = ended.Requeue, ended.RequeueAfter
 	return result, err
@@ -79,8 +82,8 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 // A plain RequeueAfter counts under the name of its range, such as "UpTo1m". So do the names of a controller after its
 // first 32.
 func RequeueAfter(ctx context.Context, interval string, after time.Duration) reconcile.Result {
-	if current := runFrom(ctx); current != nil {
-		current.nameInterval(after, interval)
+	if current := ownwrites.RunFrom(ctx); current != nil {
+		current.NameInterval(after, interval)
 	}
 	return reconcile.Result{RequeueAfter: after}
 }

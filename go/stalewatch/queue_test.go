@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestTheControllerNeverSeesASkip(t *testing.T) {
@@ -39,16 +41,16 @@ func TestAHeldObjectKeepsItsHighestPriority(t *testing.T) {
 		o := start(t, setup{form: inPriorityQueue})
 		o.hold()
 		o.write(o.createChild)
-		receive(t, o.priorities)
+		testkit.Receive(t, o.priorities)
 		for _, priority := range priorities {
 			addWithPriority(o.queue, o.request("owner"), priority)
-			if !receive(t, o.ended) || receive(t, o.priorities) != priority {
+			if !testkit.Receive(t, o.ended) || testkit.Receive(t, o.priorities) != priority {
 				t.Fatal("the object was not skipped with priority", priority)
 			}
 		}
 		o.release()
 		o.expectWake()
-		if actual := receive(t, o.priorities); actual != slices.Max(priorities) {
+		if actual := testkit.Receive(t, o.priorities); actual != slices.Max(priorities) {
 			t.Errorf("after %v, the priority is %d", priorities, actual)
 		}
 	}
@@ -78,8 +80,8 @@ func TestOptionsKeepTheKindOfQueue(t *testing.T) {
 			}
 			hasPriorities := func(suffix string, options controller.Options) bool {
 				created, err := controller.New(o.name+suffix, o.manager, options)
-				o.must(err)
-				queue := receive(t, queueOf(t, created))
+				o.Must(err)
+				queue := testkit.Receive(t, queueOf(t, created))
 				// controller-runtime gives each other queue the same methods, through a type of its own.
 				_, ok := queue.(priorityqueue.PriorityQueue[reconcile.Request])
 				return ok && !strings.Contains(reflect.TypeOf(queue).String(), "Wrapper")
@@ -112,10 +114,10 @@ func TestAGateBelongsToOneController(t *testing.T) {
 	if o.gate.Start(context.Background(), o.queue) == nil {
 		t.Error("the gate is the Source of two controllers")
 	}
-	if o.gate.core.wrapQueue(clusterOf(o.manager), o.manager.GetLogger(), o.queue, false) != o.queue {
+	if o.gate.core.WrapQueue(clusterOf(o.manager), o.manager.GetLogger(), o.queue, false) != o.queue {
 		t.Error("the gate has two queues")
 	}
-	o.expectLog("already belongs to a controller")
+	o.ExpectLog("already belongs to a controller")
 }
 
 func TestAGateThatIsNeverCalledLogsAnError(t *testing.T) {
@@ -128,10 +130,10 @@ func TestAGateThatIsNeverCalledLogsAnError(t *testing.T) {
 		request, _ := queue.Get()
 		queue.Done(request)
 	}
-	o.expectLog("bypassed")
-	o.logMu.Lock()
-	defer o.logMu.Unlock()
-	if strings.Count(strings.Join(o.log, "\n"), "The gate was not called") != 1 {
-		t.Errorf("the log is %q", o.log)
+	o.ExpectLog("bypassed")
+	o.LogMu.Lock()
+	defer o.LogMu.Unlock()
+	if strings.Count(strings.Join(o.Log, "\n"), "The gate was not called") != 1 {
+		t.Errorf("the log is %q", o.Log)
 	}
 }

@@ -19,26 +19,32 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 const readWaitsMetric = "stalewatch_read_waits_total"
 
 // keepFresh makes the missing writes look as if they had only just been sent, however slow the machine is.
 func (o *operator) keepFresh() {
-	for _, each := range allInformers.list() {
-		if each.group.ofManager() == clusterOf(o.manager).group {
-			eachRow(each, func(missing *ownWrite) { *pointerAt[time.Time](missing, "since") = time.Now().Add(time.Hour) })
+	for _, each := range healing.AllInformers.List() {
+		if each.Group.OfManager() == clusterOf(o.manager).Group {
+			eachRow(each, func(missing *ownwrites.Row) {
+				*testkit.PointerAt[time.Time](missing, "since") = time.Now().Add(time.Hour)
+			})
 		}
 	}
 }
 
-func isWaitedFor(row *ownWrite) bool {
-	return !fieldAt(row, "changed").IsNil()
+func isWaitedFor(row *ownwrites.Row) bool {
+	return !testkit.FieldAt(row, "changed").IsNil()
 }
 
 // makeLate marks the cache as one that writes take too long to reach.
 func (o *operator) makeLate() {
-	pointerAt[atomic.Int64](o.informer().writes, "readDelay.lateUntil").Store(math.MaxInt64)
+	testkit.PointerAt[atomic.Int64](o.informer().Writes, "readDelay.lateUntil").Store(math.MaxInt64)
 }
 
 // withValuesOf ends with one context, and has the values of another.
@@ -87,15 +93,15 @@ func TestAReadWaitsIfTheResponseDoesNotTellTheResult(t *testing.T) {
 		return o.Patch(ctx, object, merge(`{"metadata":{"labels":{"a":"b"}}}`))
 	}
 	for name, each := range map[string]writeCase{
-		"only metadata":                      {existing(configMap("a")), asMetadata},
-		"protobuf for an unstructured cache": {setup{cached: []client.Object{unstructuredMap("")}}, create(configMap("a"))},
-		"a transform that drops the UID":     {slimmed(existing(configMap("a"))), remove(configMap("a"))},
+		"only metadata":                      {existing(testkit.ConfigMap("a")), asMetadata},
+		"protobuf for an unstructured cache": {setup{cached: []client.Object{unstructuredMap("")}}, create(testkit.ConfigMap("a"))},
+		"a transform that drops the UID":     {slimmed(existing(testkit.ConfigMap("a"))), remove(testkit.ConfigMap("a"))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := start(t, each.setup)
 			o.hold()
-			o.must(each.send(context.Background(), o))
+			o.Must(each.send(context.Background(), o))
 			if !o.waits(func(ctx context.Context) error {
 				return o.manager.GetCache().Get(ctx, o.request("a").NamespacedName, each.cached[0])
 			}) {
@@ -107,16 +113,16 @@ func TestAReadWaitsIfTheResponseDoesNotTellTheResult(t *testing.T) {
 
 func TestAReadWaitsOnlyForWritesThatCouldChangeItsResult(t *testing.T) {
 	t.Parallel()
-	moved := configMap("moved", "silver")
+	moved := testkit.ConfigMap("moved", "silver")
 	moved.Data = map[string]string{"team": "old"}
 	o := start(t, setup{existing: []client.Object{moved}, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}, options: withOwnInformers})
-	o.must(o.manager.GetFieldIndexer().IndexField(context.Background(), moved, "team", func(object client.Object) []string {
+	o.Must(o.manager.GetFieldIndexer().IndexField(context.Background(), moved, "team", func(object client.Object) []string {
 		return []string{object.(*corev1.ConfigMap).Data["team"]}
 	}))
 	o.hold()
 	moved.Labels = map[string]string{"gold": "yes"}
 	moved.Data["team"] = "new"
-	o.must(o.Update(context.Background(), moved))
+	o.Must(o.Update(context.Background(), moved))
 
 	reader := o.manager.GetClient()
 	get := func(name string, into client.Object) func(context.Context) error {
@@ -155,14 +161,14 @@ func TestAReadWaitsInEveryFormAndCache(t *testing.T) {
 		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: gold, "default": gold}}
 	}})
 	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}, NewInformer: toolscache.NewSharedIndexInformer})
-	o.must(err)
+	o.Must(err)
 	o.startSecond(second, nil)
 	o.hold()
-	o.must(o.Create(context.Background(), configMap("unselected")))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("unselected")))
 	if o.waits(func(ctx context.Context) error { return o.List(ctx, &corev1.ConfigMapList{}) }) {
 		t.Error("a read waits for an object outside its cache")
 	}
-	o.must(o.Create(context.Background(), configMap("a", "gold")))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("a", "gold")))
 	key := o.request("a").NamespacedName
 	kind := corev1.SchemeGroupVersion.WithKind("ConfigMapList")
 	unstructuredList, metadataList := &unstructured.UnstructuredList{}, &metav1.PartialObjectMetadataList{}
@@ -186,26 +192,26 @@ func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{options: withOwnInformers})
 	o.hold()
-	o.must(o.Create(context.Background(), configMap("a")))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("a")))
 	o.keepFresh()
 	followed := o.informer()
 	go func() {
-		o.eventually("the read waits", func() bool {
+		o.Eventually("the read waits", func() bool {
 			return hasRow(followed, isWaitedFor)
 		})
 		o.release()
 	}()
 	o.reconcileOther(func(ctx context.Context) {
 		// A busy machine must not use up the limit.
-		runFrom(ctx).readWait.Store(int64(-patience))
+		ownwrites.RunFrom(ctx).ReadWait.Store(int64(-testkit.Patience))
 		if err := o.Get(ctx, o.request("a").NamespacedName, &corev1.ConfigMap{}); err != nil {
 			t.Error(err)
 		}
-		spans.mu.Lock()
-		defer spans.mu.Unlock()
+		testkit.Spans.Mu.Lock()
+		defer testkit.Spans.Mu.Unlock()
 		own := trace.SpanFromContext(ctx)
-		if !slices.ContainsFunc(spans.started, func(span *recordedSpan) bool {
-			return span.root == own && span.name == "wait for configmaps" && span.hasEnded
+		if !slices.ContainsFunc(testkit.Spans.Started, func(span *testkit.RecordedSpan) bool {
+			return span.Root == own && span.Name == "wait for configmaps" && span.HasEnded
 		}) {
 			t.Error("the wait has no span")
 		}
@@ -218,12 +224,12 @@ func TestReadsShareTheLimitOfTheirReconcileAndSkipALateCache(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{options: withOwnInformers})
 	o.hold()
-	o.must(o.Create(context.Background(), configMap("a")))
+	o.Must(o.Create(context.Background(), testkit.ConfigMap("a")))
 	o.keepFresh()
 	read := func(ctx context.Context) { _ = o.Get(ctx, o.request("a").NamespacedName, &corev1.ConfigMap{}) }
 	o.reconcileOther(func(ctx context.Context) {
 		read(ctx)
-		if waited := time.Duration(pointerAt[atomic.Int64](runFrom(ctx), "readWait").Load()); waited < 2*time.Second {
+		if waited := time.Duration(testkit.PointerAt[atomic.Int64](ownwrites.RunFrom(ctx), "readWait").Load()); waited < 2*time.Second {
 			t.Errorf("the reconcile has used only %v", waited)
 		}
 	})
@@ -240,7 +246,7 @@ func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
 		with.options = withOwnInformers
 		o := start(t, with)
 		o.hold()
-		o.must(o.Create(context.Background(), configMap("a")))
+		o.Must(o.Create(context.Background(), testkit.ConfigMap("a")))
 		if o.waits(func(ctx context.Context) error { return o.List(ctx, &corev1.ConfigMapList{}) }) {
 			t.Errorf("a read waits with %+v", with)
 		}
@@ -249,20 +255,20 @@ func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
 
 func TestAMappingFunctionDoesNotWait(t *testing.T) {
 	t.Parallel()
-	o := start(t, setup{existing: []client.Object{secret("a"), configMap("a")}})
+	o := start(t, setup{existing: []client.Object{secret("a"), testkit.ConfigMap("a")}})
 	secrets, err := o.manager.GetCache().GetInformer(context.Background(), &corev1.Secret{})
-	o.must(err)
-	o.eventually("the Secrets have synced", secrets.HasSynced)
+	o.Must(err)
+	o.Eventually("the Secrets have synced", secrets.HasSynced)
 	o.hold()
-	o.must(o.DeleteAllOf(context.Background(), &corev1.ConfigMap{}))
+	o.Must(o.DeleteAllOf(context.Background(), &corev1.ConfigMap{}))
 	o.keepFresh()
 	read := make(chan error, 1)
 	mapper := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request {
 		read <- o.List(ctx, &corev1.ConfigMapList{})
 		return nil
 	})
-	o.must(source.Kind[client.Object](o.manager.GetCache(), &corev1.Secret{}, mapper).Start(context.Background(), o.queue))
-	o.must(receive(t, read))
+	o.Must(source.Kind[client.Object](o.manager.GetCache(), &corev1.Secret{}, mapper).Start(context.Background(), o.queue))
+	o.Must(testkit.Receive(t, read))
 	if hasRow(o.informer(), isWaitedFor) {
 		t.Error("the mapping function has waited")
 	}

@@ -16,6 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/syncperiod"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 const (
@@ -34,12 +37,12 @@ func startWith(t *testing.T, existing ...client.Object) *operator {
 	return start(t, setup{existing: existing, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}})
 }
 
-func (o *operator) estimate() *resyncEstimate {
-	return pointerAt[resyncEstimate](o.gate.core, "resyncs")
+func (o *operator) estimate() *syncperiod.Estimate {
+	return testkit.PointerAt[syncperiod.Estimate](o.gate.core, "resyncs")
 }
 
-func (o *operator) beginEstimate(name string) estimated {
-	return o.estimate().begin(clusterOf(o.manager).group, o.name, o.request(name).NamespacedName)
+func (o *operator) beginEstimate(name string) syncperiod.Estimated {
+	return o.estimate().Begin(clusterOf(o.manager).Group, o.name, o.request(name).NamespacedName)
 }
 
 func (o *operator) reconcileEach(names ...string) {
@@ -52,29 +55,29 @@ func (o *operator) reconcileEach(names ...string) {
 // remove returns when the store no longer has the object. A read would show the operator's own delete earlier.
 func (o *operator) remove(object client.Object) {
 	o.Helper()
-	o.must(o.direct().Delete(context.Background(), object))
-	o.eventually("the cache lacks the object", func() bool {
+	o.Must(o.direct().Delete(context.Background(), object))
+	o.Eventually("the cache lacks the object", func() bool {
 		return o.Get(context.Background(), client.ObjectKeyFromObject(object), object) != nil
 	})
 }
 
 func TestAResyncHasTheObjectsThatWereReconciledAndStillExist(t *testing.T) {
-	o := startWith(t, configMap("a"), configMap("b"), configMap("c"), configMap("not-selected"), secret("other"))
+	o := startWith(t, testkit.ConfigMap("a"), testkit.ConfigMap("b"), testkit.ConfigMap("c"), testkit.ConfigMap("not-selected"), secret("other"))
 	o.reconcileEach("absent")
 	o.expectMetric(-1, objectsMetric)
 
 	o.reconcileEach("a", "b", "c", "a")
 	o.expectMetric(3, objectsMetric)
-	o.eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*3600 })
+	o.Eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*3600 })
 	// That name is for a measured count, which only the TypeScript library has.
 	o.expectMetric(-1, "stalewatch_sync_period_objects")
 
-	o.remove(configMap("a"))
+	o.remove(testkit.ConfigMap("a"))
 	o.reconcileEach("a")
 	o.expectMetric(2, objectsMetric)
 	// A predicate may drop the event of a delete.
-	o.remove(configMap("b"))
-	o.remove(configMap("c"))
+	o.remove(testkit.ConfigMap("b"))
+	o.remove(testkit.ConfigMap("c"))
 	o.expectMetric(0, objectsMetric)
 	o.expectMetric(-1, secondsMetric)
 	o.expectMetric(-1, recommendedMetric)
@@ -85,7 +88,7 @@ func TestAnObjectCountsOnceForEachTypeThatEnqueuesIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			isController := true
-			existing := []client.Object{secret("a"), secret("b"), configMap("of-a"), configMap("also-of-a")}
+			existing := []client.Object{secret("a"), secret("b"), testkit.ConfigMap("of-a"), testkit.ConfigMap("also-of-a")}
 			for _, child := range existing[2:] {
 				child.SetOwnerReferences([]metav1.OwnerReference{
 					{APIVersion: "v1", Kind: "Secret", Name: "a", UID: "a", Controller: &isController},
@@ -95,9 +98,9 @@ func TestAnObjectCountsOnceForEachTypeThatEnqueuesIt(t *testing.T) {
 				options.Controller.UsePriorityQueue = &hasPriorities
 			}})
 			gate := NewGate(o.name, idleReconciler)
-			o.must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
+			o.Must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
 				Owns(&corev1.ConfigMap{}).WithOptions(gate.Options(o.manager)).Complete(gate))
-			o.eventually("a counts twice, and b once", func() bool {
+			o.Eventually("a counts twice, and b once", func() bool {
 				return o.metric(objectsMetric) == 2 && o.metric(reconcilesMetric) == 3
 			})
 		})
@@ -105,28 +108,28 @@ func TestAnObjectCountsOnceForEachTypeThatEnqueuesIt(t *testing.T) {
 }
 
 func TestANamesakeDoesNotCountForADeletedObject(t *testing.T) {
-	o := startWith(t, configMap("a"), configMap("b"), secret("a"), secret("b"))
+	o := startWith(t, testkit.ConfigMap("a"), testkit.ConfigMap("b"), secret("a"), secret("b"))
 	o.reconcileEach("a", "b")
 	o.expectMetric(2, objectsMetric)
-	o.remove(configMap("a"))
+	o.remove(testkit.ConfigMap("a"))
 	o.expectMetric(1, objectsMetric)
 	o.reconcileEach("a")
 	o.expectMetric(1, objectsMetric)
 }
 
 func TestADeletedNamesakeLeavesItsObject(t *testing.T) {
-	o := startWith(t, configMap("a"), configMap("b"), secret("a"))
+	o := startWith(t, testkit.ConfigMap("a"), testkit.ConfigMap("b"), secret("a"))
 	o.reconcileEach("a", "b")
 	o.remove(secret("a"))
 	o.expectMetric(2, objectsMetric)
 }
 
 func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
-	o := startWith(t, configMap("a"), configMap("b"))
+	o := startWith(t, testkit.ConfigMap("a"), testkit.ConfigMap("b"))
 	o.reconcileEach("a", "b")
 	estimate := o.estimate()
 	took := func(name string, duration time.Duration, err error) {
-		estimate.record(o.beginEstimate(name), duration, err)
+		estimate.Record(o.beginEstimate(name), duration, err)
 	}
 	took("a", 100*time.Second, errors.New("failed"))
 	took("a", time.Second, nil)
@@ -134,8 +137,8 @@ func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 	o.expectMetric(2, secondsMetric)
 
 	for period, changeLoad := range map[time.Duration]float64{time.Hour: 0.1, 0: 0.1, 100 * time.Second: 0.064} {
-		o.informer().syncPeriod = period
-		measured, _ := estimate.workload(pointerAt[time.Time](estimate, "since").Add(1000 * time.Second))
+		o.informer().SyncPeriod = period
+		measured, _ := estimate.Workload(testkit.PointerAt[time.Time](estimate, "since").Add(1000 * time.Second))
 		if measured.ChangeLoad < changeLoad || measured.ChangeLoad > changeLoad+0.01 || measured.ErrorShare != 0.2 {
 			t.Errorf("at a period of %v: %+v, expected a load of %v", period, measured, changeLoad)
 		}
@@ -143,26 +146,26 @@ func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 }
 
 func TestTheEstimateCountsTheWorkersThatRunAtOnce(t *testing.T) {
-	o := startWith(t, configMap("owner"))
+	o := startWith(t, testkit.ConfigMap("owner"))
 	o.reconcile(func(context.Context) (reconcile.Result, error) {
-		o.estimate().record(o.beginEstimate("second"), 0, nil)
-		o.estimate().record(o.beginEstimate("third"), 0, nil)
+		o.estimate().Record(o.beginEstimate("second"), 0, nil)
+		o.estimate().Record(o.beginEstimate("third"), 0, nil)
 		return reconcile.Result{}, nil
 	})
-	if measured, _ := o.estimate().workload(time.Now()); measured.Workers != 2 {
+	if measured, _ := o.estimate().Workload(time.Now()); measured.Workers != 2 {
 		t.Errorf("%v workers, expected 2", measured.Workers)
 	}
 }
 
 func TestDeletedObjectsAreForgottenWithoutAScrape(t *testing.T) {
-	o := startWith(t, configMap("a"))
+	o := startWith(t, testkit.ConfigMap("a"))
 	o.reconcileEach("a")
 	estimate := o.estimate()
 	for number := range 10_000 {
 		begun := o.beginEstimate("deleted")
-		*pointerAt[types.NamespacedName](&begun, "added") = o.request(strconv.Itoa(number)).NamespacedName
-		estimate.record(begun, 0, nil)
-		if count := fieldAt(estimate, "last").Len(); count > 2000 {
+		*testkit.PointerAt[types.NamespacedName](&begun, "added") = o.request(strconv.Itoa(number)).NamespacedName
+		estimate.Record(begun, 0, nil)
+		if count := testkit.FieldAt(estimate, "last").Len(); count > 2000 {
 			t.Fatalf("%d objects are remembered", count)
 		}
 	}

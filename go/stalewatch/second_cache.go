@@ -11,6 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	ctrlcluster "sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
 )
 
 // NewCache is cache.New for a further cache of a manager from [NewManager]. Its watches heal with the manager's
@@ -24,7 +26,7 @@ func NewCache(mgr manager.Manager, name string, config *rest.Config, options cac
 		options.HTTPClient, err = rest.HTTPClientFor(config)
 	}
 	if err == nil {
-		err = covered.connect(config, options.HTTPClient)
+		err = covered.Connect(config, options.HTTPClient)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cache %q: %w", name, err)
@@ -48,13 +50,13 @@ func NewCluster(
 	}
 	noteDisabled(covered, options.Client.Cache)
 	options.NewCache = wrapNewCache(covered, options.NewCache)
-	options.HTTPClient = covered.wrapClient(options.HTTPClient)
-	options.Client.HTTPClient = covered.wrapClient(options.Client.HTTPClient)
+	options.HTTPClient = covered.WrapClient(options.HTTPClient)
+	options.Client.HTTPClient = covered.WrapClient(options.Client.HTTPClient)
 	created, err := ctrlcluster.New(config, func(given *ctrlcluster.Options) { *given = options })
 	if err != nil {
 		return nil, err
 	}
-	if err := covered.connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
+	if err := covered.Connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the cluster %q: %w", name, err)
 	}
 	return created, nil
@@ -63,10 +65,10 @@ func NewCluster(
 // coverFurther is like cover, and also links the result to the manager's cluster.
 func coverFurther(
 	mgr manager.Manager, name string, config *rest.Config, options *cache.Options,
-) (*cluster, *rest.Config, error) {
+) (*coverage.Cluster, *rest.Config, error) {
 	home := clusterOf(mgr)
 	if home == nil {
 		return nil, nil, errors.New("pass the manager that stalewatch.NewManager has returned")
 	}
-	return cover(name, config, options, home.furtherPolicy(), home)
+	return cover(name, config, options, home.FurtherPolicy(), home)
 }

@@ -13,18 +13,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrlcluster "sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // startSecond lets the manager run the cache, and fills it with ConfigMaps.
 func (o *operator) startSecond(second cache.Cache, err error) {
 	o.Helper()
-	o.must(err)
-	o.must(o.manager.Add(second))
+	o.Must(err)
+	o.Must(o.manager.Add(second))
 	if !second.WaitForCacheSync(context.Background()) {
 		o.Fatal("the cache hasn't started")
 	}
 	_, err = second.GetInformer(context.Background(), &corev1.ConfigMap{})
-	o.must(err)
+	o.Must(err)
 }
 
 func (o *operator) inOwnNamespace() cache.Options {
@@ -67,10 +71,10 @@ func TestTheTransportOfAManagerIsWrappedOnce(t *testing.T) {
 	home := clusterOf(o.manager)
 	own := o.manager.GetHTTPClient().Transport
 	isWrapped := func(host string) bool {
-		further := &cluster{group: &group{home: home.group, host: host}}
-		return further.wrapClient(&http.Client{Transport: own}).Transport != own
+		further := &coverage.Cluster{Group: &healing.Group{Home: home.Group, Host: host}}
+		return further.WrapClient(&http.Client{Transport: own}).Transport != own
 	}
-	if isWrapped(home.host) || !isWrapped("remote") {
+	if isWrapped(home.Host) || !isWrapped("remote") {
 		t.Error("only another cluster needs its own transport")
 	}
 }
@@ -80,7 +84,7 @@ func remoteConfig(wrap func(http.RoundTripper) http.RoundTripper) *rest.Config {
 	config := rest.CopyConfig(serverConfig)
 	config.Host = strings.TrimSuffix(config.Host, "/") + "/remote"
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(request *http.Request) (*http.Response, error) {
+		return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 			request = request.Clone(request.Context())
 			request.URL.Path = strings.TrimPrefix(request.URL.Path, "/remote")
 			return next.RoundTrip(request)
@@ -103,9 +107,9 @@ func TestAnotherClusterHasItsOwnWritesAndAudits(t *testing.T) {
 		options.Cache.DefaultTransform = cache.TransformStripManagedFields()
 		options.Cache.ByObject = map[client.Object]cache.ByObject{&corev1.ConfigMap{}: {Namespaces: map[string]cache.Config{o.name: {}}}}
 	})
-	o.must(err)
+	o.Must(err)
 	o.startSecond(remote.GetCache(), nil)
-	o.eventually("it's audited", func() bool {
+	o.Eventually("it's audited", func() bool {
 		return sumOf(t, "stalewatch_cache_verified_timestamp_seconds", o.name+"-remote") > 0
 	})
 	if sumOf(t, "store_resource_version", o.name+"-remote") != -1 {
@@ -115,7 +119,7 @@ func TestAnotherClusterHasItsOwnWritesAndAudits(t *testing.T) {
 	o.write(o.createChild)
 	o.expectSkip(false)
 	o.write(func(ctx context.Context) error {
-		return client.NewNamespacedClient(remote.GetClient(), o.name).Create(ctx, configMap("remote"))
+		return client.NewNamespacedClient(remote.GetClient(), o.name).Create(ctx, testkit.ConfigMap("remote"))
 	})
 	o.expectSkip(true)
 	o.release()

@@ -12,11 +12,16 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
-func expectState(t *testing.T, of *informer, now time.Time, expected string) {
+func expectState(t *testing.T, of *healing.Informer, now time.Time, expected string) {
 	t.Helper()
-	if actual, _ := of.evidence(now).decide(); actual != expected {
+	if actual, _ := of.Evidence(now).Decide(); actual != expected {
 		t.Errorf("the state is %s, expected %s", actual, expected)
 	}
 }
@@ -25,7 +30,7 @@ func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
 	// A relist would bring the write before we look at the metrics.
 	var holdsLists atomic.Bool
 	wrap := func(next http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(request *http.Request) (*http.Response, error) {
+		return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 			for request.Method == http.MethodGet && holdsLists.Load() && request.Context().Err() == nil {
 				time.Sleep(time.Millisecond)
 			}
@@ -33,31 +38,31 @@ func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {
 		})
 	}
 	o := start(t, setup{limits: testLimits{wait: 0, doubt: 0, check: 10 * time.Millisecond}, wrap: wrap})
-	for _, state := range []string{stateLagging, stateStalled, stateNeverSynced} {
+	for _, state := range []string{cachestate.StateLagging, cachestate.StateStalled, cachestate.StateNeverSynced} {
 		o.expectMetric(0, "stalewatch_own_cache_state", state)
 	}
-	o.expectMetric(1, "stalewatch_own_cache_state", stateOK)
+	o.expectMetric(1, "stalewatch_own_cache_state", cachestate.StateOK)
 	o.hold()
-	o.must(o.createChild(context.Background()))
+	o.Must(o.createChild(context.Background()))
 	holdsLists.Store(true)
 	followed := o.informer()
-	o.eventually("the write is overdue", func() bool {
-		return hasRow(followed, func(row *ownWrite) bool {
-			if row.holdsFor(time.Now()) != 0 {
+	o.Eventually("the write is overdue", func() bool {
+		return hasRow(followed, func(row *ownwrites.Row) bool {
+			if row.HoldsFor(time.Now()) != 0 {
 				return false
 			}
-			*pointerAt[time.Time](row, "since") = time.Now().Add(-time.Hour)
+			*testkit.PointerAt[time.Time](row, "since") = time.Now().Add(-time.Hour)
 			return true
 		})
 	})
-	o.expectMetric(0, "stalewatch_own_cache_state", stateOK)
+	o.expectMetric(0, "stalewatch_own_cache_state", cachestate.StateOK)
 	o.expectMetric(1, "stalewatch_own_cache_state")
 	if seconds := o.metric("stalewatch_cache_missing_write_seconds"); seconds < 3600 {
 		t.Error("the lag is", seconds)
 	}
 	holdsLists.Store(false)
 	o.release()
-	o.eventually("the cache is fresh", func() bool { return o.metric("stalewatch_own_cache_state", stateOK) == 1 })
+	o.Eventually("the cache is fresh", func() bool { return o.metric("stalewatch_own_cache_state", cachestate.StateOK) == 1 })
 	o.expectMetric(0, "stalewatch_cache_missing_write_seconds")
 }
 
@@ -65,15 +70,15 @@ func TestAnExemptTypeMakesNoCacheStale(t *testing.T) {
 	o := start(t, setup{exempt: []client.Object{&corev1.ConfigMap{}}})
 	o.hold()
 	o.write(o.createChild)
-	expectState(t, o.informer(), time.Now().Add(time.Hour), stateOK)
-	o.expectMetric(1, "stalewatch_own_cache_state", stateOK)
+	expectState(t, o.informer(), time.Now().Add(time.Hour), cachestate.StateOK)
+	o.expectMetric(1, "stalewatch_own_cache_state", cachestate.StateOK)
 }
 
 func TestSettings(t *testing.T) {
 	options := manager.Options{}
 	options.Metrics.BindAddress = "0"
 	created, err := Settings{MaxWait: time.Minute}.NewManager("settings", serverConfig, options)
-	if err != nil || clusterOf(created).writes.limits.wait != time.Minute {
+	if err != nil || clusterOf(created).Writes.Limits.Wait != time.Minute {
 		t.Error("MaxWait has no effect:", err)
 	}
 	options.Scheme = runtime.NewScheme()
@@ -87,9 +92,9 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-func expectReason(t *testing.T, of *informer, now time.Time, expected string) {
+func expectReason(t *testing.T, of *healing.Informer, now time.Time, expected string) {
 	t.Helper()
-	if _, actual := of.evidence(now).decide(); actual != expected {
+	if _, actual := of.Evidence(now).Decide(); actual != expected {
 		t.Errorf("the reason is %q, expected %q", actual, expected)
 	}
 }

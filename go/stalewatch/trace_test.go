@@ -11,27 +11,29 @@ import (
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // traces has a line for each ended span of the operator. A child is indented, and a link is the number of a line.
 func (o *operator) traces() string {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	own := slices.DeleteFunc(slices.Clone(spans.started), func(span *recordedSpan) bool { return span.root.name != o.name+" reconcile" || !span.hasEnded })
+	testkit.Spans.Mu.Lock()
+	defer testkit.Spans.Mu.Unlock()
+	own := slices.DeleteFunc(slices.Clone(testkit.Spans.Started), func(span *testkit.RecordedSpan) bool { return span.Root.Name != o.name+" reconcile" || !span.HasEnded })
 	// A busy machine can add this span to any trace.
-	own = slices.DeleteFunc(own, func(span *recordedSpan) bool { return span.name == "wait in queue" })
+	own = slices.DeleteFunc(own, func(span *testkit.RecordedSpan) bool { return span.Name == "wait in queue" })
 	var text strings.Builder
 	for _, span := range own {
 		text.WriteString("\n")
-		if span.root != span {
+		if span.Root != span {
 			text.WriteString("  ")
 		}
-		text.WriteString(span.name + ":")
-		for _, each := range span.attributes {
+		text.WriteString(span.Name + ":")
+		for _, each := range span.Attributes {
 			fmt.Fprintf(&text, " %s=%s", strings.TrimPrefix(string(each.Key), "stalewatch."), each.Value.Emit())
 		}
-		for _, link := range span.links {
-			fmt.Fprintf(&text, " %s=%d", link.Attributes[0].Value.Emit(), 1+slices.IndexFunc(own, func(other *recordedSpan) bool { return other.context.Equal(link.SpanContext) }))
+		for _, link := range span.Links {
+			fmt.Fprintf(&text, " %s=%d", link.Attributes[0].Value.Emit(), 1+slices.IndexFunc(own, func(other *testkit.RecordedSpan) bool { return other.Context.Equal(link.SpanContext) }))
 		}
 	}
 	return regexp.MustCompile(`version=\d+`).ReplaceAllString(strings.ReplaceAll(text.String(), o.name, "test"), "version=N")

@@ -2,5 +2,7 @@
 
 package stalewatch
 
+import "stalewatch.dev/go/stalewatch/internal/telemetry"
+
 // Version is the release of Stalewatch that this package belongs to. The metric stalewatch_go_package_info has it too.
-const Version = release
+const Version = telemetry.Version

@@ -16,13 +16,17 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // hasty keeps a watch for over a second, because client-go lists after a shorter one.
-var hasty = watchTiming{
-	tick: 20 * time.Millisecond, settle: 200 * time.Millisecond, quiet: 1500 * time.Millisecond,
-	trial: 2 * time.Second, grace: 2 * time.Second, patience: time.Minute, listIdle: time.Minute,
-	secondLook: 100 * time.Millisecond,
+var hasty = healing.WatchTiming{
+	Tick: 20 * time.Millisecond, Settle: 200 * time.Millisecond, Quiet: 1500 * time.Millisecond,
+	Trial: 2 * time.Second, Grace: 2 * time.Second, Patience: time.Minute, ListIdle: time.Minute,
+	SecondLook: 100 * time.Millisecond,
 }
 
 // faultyNetwork can silence each watch on one connection, and refuse new requests.
@@ -36,7 +40,7 @@ type faultyNetwork struct {
 }
 
 func (n *faultyNetwork) wrap(next http.RoundTripper) http.RoundTripper {
-	return roundTripper(func(request *http.Request) (*http.Response, error) {
+	return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 		if status := n.refusal.Load(); status != 0 {
 			return &http.Response{StatusCode: int(status), Body: http.NoBody, Request: request}, nil
 		}
@@ -93,9 +97,9 @@ func startFaulty(t *testing.T, settings Settings) (*operator, *faultyNetwork) {
 
 func (o *operator) expectToReceive(name string) {
 	o.Helper()
-	created := configMap(name)
-	o.must(o.direct().Create(context.Background(), created))
-	o.eventually("the cache has "+name, func() bool {
+	created := testkit.ConfigMap(name)
+	o.Must(o.direct().Create(context.Background(), created))
+	o.Eventually("the cache has "+name, func() bool {
 		return o.Get(context.Background(), client.ObjectKeyFromObject(created), created) == nil
 	})
 }
@@ -104,13 +108,13 @@ func TestASilentConnectionIsReplacedWithoutAList(t *testing.T) {
 	o, faulty := startFaulty(t, Settings{})
 	lists := faulty.lists.Load()
 	other, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().Secrets(o.name).Watch(context.Background(), metav1.ListOptions{})
-	o.must(err)
+	o.Must(err)
 	defer other.Stop()
 	faulty.silenced.Store(faulty.connection.Load())
 	o.expectToReceive("missed")
-	o.expectLog("Moving to a new connection")
-	o.must(o.direct().Create(context.Background(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "a"}}))
-	if event := receive(t, other.ResultChan()); event.Type != watch.Added {
+	o.ExpectLog("Moving to a new connection")
+	o.Must(o.direct().Create(context.Background(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "a"}}))
+	if event := testkit.Receive(t, other.ResultChan()); event.Type != watch.Added {
 		t.Errorf("another request on the old connection was cut: %+v", event)
 	}
 	if faulty.lists.Load() != lists {
@@ -122,11 +126,11 @@ func TestAForbiddenReaderIsStalledUntilItMayWatch(t *testing.T) {
 	o, faulty := startFaulty(t, Settings{})
 	faulty.refusal.Store(http.StatusForbidden)
 	// The open watch would outlast the permission.
-	o.must(faulty.connection.Load().(net.Conn).Close())
-	o.eventually("a request fails", o.informer().isFailing)
+	o.Must(faulty.connection.Load().(net.Conn).Close())
+	o.Eventually("a request fails", o.informer().IsFailing)
 	backdateFailure(o.informer())
-	o.expectMetric(1, "stalewatch_own_cache_stale_info", stateStalled, reasonForbidden)
+	o.expectMetric(1, "stalewatch_own_cache_stale_info", cachestate.StateStalled, cachestate.ReasonForbidden)
 	faulty.refusal.Store(0)
-	o.eventually("the cache is ok", func() bool { return o.metric("stalewatch_own_cache_stale_info") == -1 })
-	o.expectLog("Cache is stale")
+	o.Eventually("the cache is ok", func() bool { return o.metric("stalewatch_own_cache_stale_info") == -1 })
+	o.ExpectLog("Cache is stale")
 }

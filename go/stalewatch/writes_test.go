@@ -28,6 +28,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 type writeCase struct {
@@ -50,7 +53,7 @@ func replicaSet() *appsv1.ReplicaSet {
 }
 
 func guarded() *corev1.ConfigMap {
-	object := configMap("a")
+	object := testkit.ConfigMap("a")
 	object.Finalizers = []string{"example.com/guard"}
 	return object
 }
@@ -126,7 +129,7 @@ func selectingInNewInformer() setup {
 // rerouting sends some requests to another name of the API server.
 func rerouting(isRerouted func(*http.Request) bool) setup {
 	return setup{wrap: func(next http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(request *http.Request) (*http.Response, error) {
+		return testkit.RoundTripper(func(request *http.Request) (*http.Response, error) {
 			if isRerouted(request) {
 				request = request.Clone(request.Context())
 				request.URL.Host = "localhost:" + request.URL.Port()
@@ -147,7 +150,7 @@ func remove(object client.Object, options ...client.DeleteOption) func(context.C
 }
 
 func patch(body string) func(context.Context, *operator) error {
-	return func(ctx context.Context, o *operator) error { return o.Patch(ctx, configMap("a"), merge(body)) }
+	return func(ctx context.Context, o *operator) error { return o.Patch(ctx, testkit.ConfigMap("a"), merge(body)) }
 }
 
 func evict(options *metav1.DeleteOptions) func(context.Context, *operator) error {
@@ -158,27 +161,27 @@ func evict(options *metav1.DeleteOptions) func(context.Context, *operator) error
 
 func TestAReconcileWaitsFor(t *testing.T) {
 	for name, each := range map[string]writeCase{
-		"a create":                  {setup{}, create(configMap("a"))},
+		"a create":                  {setup{}, create(testkit.ConfigMap("a"))},
 		"a generated name":          {setup{}, create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "a-"}})},
 		"a write in another form":   {setup{}, create(unstructuredMap("a"))},
-		"a cache of metadata":       {setup{cached: []client.Object{onlyMetadata()}}, create(configMap("a"))},
-		"a cache in two forms":      {setup{cached: []client.Object{unstructuredMap(""), &corev1.ConfigMap{}}}, create(configMap("a"))},
-		"one of several namespaces": {setup{cache: inNamespaces("default", "own")}, create(configMap("a"))},
-		"a selected object":         {selecting(gold), create(configMap("a", "gold"))},
-		"a selected name":           {selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("metadata.name", "a")}), create(configMap("a"))},
-		"a lost label":              {selecting(gold, configMap("a", "gold")), patch(`{"metadata":{"labels":null}}`)},
-		"a patch":                   {existing(configMap("a")), patch(`{"data":{"a":"b"}}`)},
-		"a delete":                  {existing(configMap("a")), remove(configMap("a"))},
-		"a delete in JSON":          {existing(configMap("a")), remove(unstructuredMap("a"))},
+		"a cache of metadata":       {setup{cached: []client.Object{onlyMetadata()}}, create(testkit.ConfigMap("a"))},
+		"a cache in two forms":      {setup{cached: []client.Object{unstructuredMap(""), &corev1.ConfigMap{}}}, create(testkit.ConfigMap("a"))},
+		"one of several namespaces": {setup{cache: inNamespaces("default", "own")}, create(testkit.ConfigMap("a"))},
+		"a selected object":         {selecting(gold), create(testkit.ConfigMap("a", "gold"))},
+		"a selected name":           {selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("metadata.name", "a")}), create(testkit.ConfigMap("a"))},
+		"a lost label":              {selecting(gold, testkit.ConfigMap("a", "gold")), patch(`{"metadata":{"labels":null}}`)},
+		"a patch":                   {existing(testkit.ConfigMap("a")), patch(`{"data":{"a":"b"}}`)},
+		"a delete":                  {existing(testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"))},
+		"a delete in JSON":          {existing(testkit.ConfigMap("a")), remove(unstructuredMap("a"))},
 		"a delete of a pod":         {existing(pod()), remove(pod())},
-		"a delete with a finalizer": {existing(guarded()), remove(configMap("a"))},
+		"a delete with a finalizer": {existing(guarded()), remove(testkit.ConfigMap("a"))},
 		"an eviction":               {existing(pod()), evict(nil)},
-		"an update": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
-			return o.Update(ctx, configMap("a", "changed"))
+		"an update": {existing(testkit.ConfigMap("a")), func(ctx context.Context, o *operator) error {
+			return o.Update(ctx, testkit.ConfigMap("a", "changed"))
 		}},
 		"an apply": {setup{}, func(ctx context.Context, o *operator) error {
 			body := []byte(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}`)
-			return o.Patch(ctx, configMap("a"), client.RawPatch(types.ApplyPatchType, body), client.FieldOwner("test"))
+			return o.Patch(ctx, testkit.ConfigMap("a"), client.RawPatch(types.ApplyPatchType, body), client.FieldOwner("test"))
 		}},
 		"a status": {existing(pod()), func(ctx context.Context, o *operator) error {
 			return o.Status().Patch(ctx, pod(), merge(`{"status":{"phase":"Running"}}`))
@@ -187,41 +190,41 @@ func TestAReconcileWaitsFor(t *testing.T) {
 			scale := &autoscalingv1.Scale{Spec: autoscalingv1.ScaleSpec{Replicas: 3}}
 			return o.SubResource("scale").Update(ctx, replicaSet(), client.WithSubResourceBody(scale))
 		}},
-		"a delete of a collection": {existing(configMap("a"), configMap("b")), func(ctx context.Context, o *operator) error {
+		"a delete of a collection": {existing(testkit.ConfigMap("a"), testkit.ConfigMap("b")), func(ctx context.Context, o *operator) error {
 			return o.DeleteAllOf(ctx, &corev1.ConfigMap{})
 		}},
 		"a delete of a namespace": {setup{cached: []client.Object{&corev1.Namespace{}}}, func(ctx context.Context, o *operator) error {
 			return o.manager.GetClient().Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}})
 		}},
 		"a create and its delete": {setup{}, func(ctx context.Context, o *operator) error {
-			return errors.Join(o.Create(ctx, configMap("a")), o.Delete(ctx, configMap("a")))
+			return errors.Join(o.Create(ctx, testkit.ConfigMap("a")), o.Delete(ctx, testkit.ConfigMap("a")))
 		}},
-		"an object that is created again": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
-			return errors.Join(o.Delete(ctx, configMap("a")), o.Create(ctx, configMap("a")))
+		"an object that is created again": {existing(testkit.ConfigMap("a")), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, testkit.ConfigMap("a")), o.Create(ctx, testkit.ConfigMap("a")))
 		}},
-		"a delete of what another creates again": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
-			return errors.Join(o.Delete(ctx, configMap("a")), client.NewNamespacedClient(live, o.name).Create(ctx, configMap("a")))
+		"a delete of what another creates again": {existing(testkit.ConfigMap("a")), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, testkit.ConfigMap("a")), client.NewNamespacedClient(live, o.name).Create(ctx, testkit.ConfigMap("a")))
 		}},
 		"a create that another deletes": {setup{}, func(ctx context.Context, o *operator) error {
-			return errors.Join(o.Create(ctx, configMap("a")), client.NewNamespacedClient(live, o.name).Delete(ctx, configMap("a")))
+			return errors.Join(o.Create(ctx, testkit.ConfigMap("a")), client.NewNamespacedClient(live, o.name).Delete(ctx, testkit.ConfigMap("a")))
 		}},
-		"a delete, if a transform drops the UID":           {slimmed(existing(configMap("a"))), remove(configMap("a"))},
+		"a delete, if a transform drops the UID":           {slimmed(existing(testkit.ConfigMap("a"))), remove(testkit.ConfigMap("a"))},
 		"a graceful delete, if a transform drops its time": {slimmed(existing(scheduledPod())), remove(pod())},
-		"a delete of what another creates again, without a UID": {slimmed(existing(configMap("a"))), func(ctx context.Context, o *operator) error {
-			return errors.Join(o.Delete(ctx, configMap("a")), o.direct().Create(ctx, configMap("a")))
+		"a delete of what another creates again, without a UID": {slimmed(existing(testkit.ConfigMap("a"))), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, testkit.ConfigMap("a")), o.direct().Create(ctx, testkit.ConfigMap("a")))
 		}},
 		"a delete of what the cache lacks yet": {setup{}, func(ctx context.Context, o *operator) error {
-			return errors.Join(o.direct().Create(ctx, configMap("a")), o.Delete(ctx, configMap("a")))
+			return errors.Join(o.direct().Create(ctx, testkit.ConfigMap("a")), o.Delete(ctx, testkit.ConfigMap("a")))
 		}},
 		"a binding": {existing(pod()), func(ctx context.Context, o *operator) error {
 			binding := &corev1.Binding{ObjectMeta: pod().ObjectMeta, Target: corev1.ObjectReference{Name: "node"}}
 			return o.SubResource("binding").Create(ctx, pod(), binding)
 		}},
-		"a selector of NewInformer":            {selectingInNewInformer(), create(configMap("a", "gold"))},
-		"a wrapper that reroutes all requests": {rerouting(func(*http.Request) bool { return true }), create(configMap("a"))},
-		"a type beside an exempt one":          {setup{exempt: []client.Object{&corev1.Pod{}}}, create(configMap("a"))},
+		"a selector of NewInformer":            {selectingInNewInformer(), create(testkit.ConfigMap("a", "gold"))},
+		"a wrapper that reroutes all requests": {rerouting(func(*http.Request) bool { return true }), create(testkit.ConfigMap("a"))},
+		"a type beside an exempt one":          {setup{exempt: []client.Object{&corev1.Pod{}}}, create(testkit.ConfigMap("a"))},
 		"a clientset": {setup{}, func(ctx context.Context, o *operator) error {
-			_, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
+			_, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().ConfigMaps(o.name).Create(ctx, testkit.ConfigMap("a"), metav1.CreateOptions{})
 			return err
 		}},
 		"another goroutine of the reconcile": {setup{}, func(ctx context.Context, o *operator) error {
@@ -243,7 +246,7 @@ func TestAReconcileWaitsFor(t *testing.T) {
 }
 
 func withOpaqueVersions(response *http.Response) (*http.Response, error) {
-	body, err := bufferBody(response)
+	body, err := apiserver.BufferBody(response)
 	opaque := regexp.MustCompile(`"resourceVersion":"`).ReplaceAll(body, []byte(`${0}x`))
 	response.Body = io.NopCloser(bytes.NewReader(opaque))
 	return response, err
@@ -252,15 +255,15 @@ func withOpaqueVersions(response *http.Response) (*http.Response, error) {
 func TestNoReconcileWaitsFor(t *testing.T) {
 	for name, each := range map[string]writeCase{
 		"a type that is not cached":     {setup{}, create(pod())},
-		"another namespace":             {setup{cache: inNamespaces("default", "kube-public")}, create(configMap("a"))},
-		"other labels":                  {selecting(gold), create(configMap("a"))},
-		"another name":                  {selecting(cache.Config{FieldSelector: fields.OneTermNotEqualSelector("metadata.name", "a")}), create(configMap("a"))},
-		"a delete outside the selector": {selecting(gold, configMap("a")), remove(configMap("a"))},
-		"a dry run":                     {setup{}, create(configMap("a"), client.DryRunAll)},
-		"a dry run of a delete":         {existing(configMap("a")), remove(configMap("a"), client.DryRunAll)},
-		"a dry run of a delete in JSON": {existing(configMap("a")), remove(unstructuredMap("a"), client.DryRunAll)},
+		"another namespace":             {setup{cache: inNamespaces("default", "kube-public")}, create(testkit.ConfigMap("a"))},
+		"other labels":                  {selecting(gold), create(testkit.ConfigMap("a"))},
+		"another name":                  {selecting(cache.Config{FieldSelector: fields.OneTermNotEqualSelector("metadata.name", "a")}), create(testkit.ConfigMap("a"))},
+		"a delete outside the selector": {selecting(gold, testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"))},
+		"a dry run":                     {setup{}, create(testkit.ConfigMap("a"), client.DryRunAll)},
+		"a dry run of a delete":         {existing(testkit.ConfigMap("a")), remove(testkit.ConfigMap("a"), client.DryRunAll)},
+		"a dry run of a delete in JSON": {existing(testkit.ConfigMap("a")), remove(unstructuredMap("a"), client.DryRunAll)},
 		"a dry run of an eviction":      {existing(pod()), evict(&metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})},
-		"a patch that changes nothing":  {existing(configMap("a")), patch(`{}`)},
+		"a patch that changes nothing":  {existing(testkit.ConfigMap("a")), patch(`{}`)},
 		"a version that is no number":   {setup{answer: withOpaqueVersions}, create(unstructuredMap("a"))},
 		// Only the query says that it is a dry run, and the response is the same as for a real binding.
 		"a dry run of a binding": {existing(pod()), func(ctx context.Context, o *operator) error {
@@ -270,15 +273,15 @@ func TestNoReconcileWaitsFor(t *testing.T) {
 		"another server": {setup{}, func(ctx context.Context, o *operator) error {
 			config := rest.CopyConfig(o.manager.GetConfig())
 			config.Host = strings.Replace(config.Host, "127.0.0.1", "localhost", 1)
-			_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
+			_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps(o.name).Create(ctx, testkit.ConfigMap("a"), metav1.CreateOptions{})
 			return err
 		}},
-		"outside a selector of NewInformer": {selectingInNewInformer(), create(configMap("a"))},
-		"a wrapper that reroutes the write": {rerouting(func(request *http.Request) bool { return request.Method == http.MethodPost }), create(configMap("a"))},
-		"an exempt type":                    {setup{exempt: []client.Object{&corev1.ConfigMap{}}}, create(configMap("a"))},
-		"an exempt type in another form":    {setup{exempt: []client.Object{unstructuredMap("")}, cached: []client.Object{onlyMetadata()}}, create(configMap("a"))},
-		"a refused write": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
-			return client.IgnoreAlreadyExists(o.Create(ctx, configMap("a")))
+		"outside a selector of NewInformer": {selectingInNewInformer(), create(testkit.ConfigMap("a"))},
+		"a wrapper that reroutes the write": {rerouting(func(request *http.Request) bool { return request.Method == http.MethodPost }), create(testkit.ConfigMap("a"))},
+		"an exempt type":                    {setup{exempt: []client.Object{&corev1.ConfigMap{}}}, create(testkit.ConfigMap("a"))},
+		"an exempt type in another form":    {setup{exempt: []client.Object{unstructuredMap("")}, cached: []client.Object{onlyMetadata()}}, create(testkit.ConfigMap("a"))},
+		"a refused write": {existing(testkit.ConfigMap("a")), func(ctx context.Context, o *operator) error {
+			return client.IgnoreAlreadyExists(o.Create(ctx, testkit.ConfigMap("a")))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -305,9 +308,9 @@ func TestAWriteStartsNoInformer(t *testing.T) {
 
 func TestAReconcileWaitsForTheRemovalOfTheLastFinalizer(t *testing.T) {
 	o := start(t, existing(guarded()))
-	o.must(client.NewNamespacedClient(live, o.name).Delete(context.Background(), configMap("a")))
-	o.eventually("the cache has the terminating object", func() bool {
-		cached := configMap("a")
+	o.Must(client.NewNamespacedClient(live, o.name).Delete(context.Background(), testkit.ConfigMap("a")))
+	o.Eventually("the cache has the terminating object", func() bool {
+		cached := testkit.ConfigMap("a")
 		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isBeingDeleted(cached)
 	})
 	o.hold()
@@ -319,8 +322,8 @@ func TestAReconcileWaitsForTheRemovalOfTheLastFinalizer(t *testing.T) {
 
 func TestAReconcileWaitsForAForcedDeleteOfTerminatingPods(t *testing.T) {
 	o := start(t, existing(scheduledPod()))
-	o.must(o.direct().Delete(context.Background(), pod()))
-	o.eventually("the cache has the terminating pod", func() bool {
+	o.Must(o.direct().Delete(context.Background(), pod()))
+	o.Eventually("the cache has the terminating pod", func() bool {
 		cached := pod()
 		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isBeingDeleted(cached)
 	})
@@ -339,9 +342,9 @@ func TestAWriteEndsIfItsObjectHasGoneBeforeTheResponse(t *testing.T) {
 	o = start(t, setup{answer: func(response *http.Response) (*http.Response, error) {
 		ctx := context.Background()
 		isCached := func() bool { return o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{}) == nil }
-		o.eventually("the cache has the object", isCached)
-		err := client.NewNamespacedClient(live, o.name).Delete(ctx, configMap("child"))
-		o.eventually("the cache has lost it", func() bool { return !isCached() })
+		o.Eventually("the cache has the object", isCached)
+		err := client.NewNamespacedClient(live, o.name).Delete(ctx, testkit.ConfigMap("child"))
+		o.Eventually("the cache has lost it", func() bool { return !isCached() })
 		return response, err
 	}})
 	o.write(o.createChild)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package clientgo
 
 import (
 	"errors"
@@ -11,6 +11,11 @@ import (
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // WrapConfig is for a program that uses client-go without a manager. It returns a copy of the configuration, and every
@@ -25,11 +30,11 @@ import (
 // Call it once the configuration has its host and credentials, because renewals and audits use those. If the arguments
 // are invalid, it logs an error and returns the configuration as it is.
 func WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
-	return clientGoSettings{}.WrapConfig(name, config, registerer)
+	return Settings{}.WrapConfig(name, config, registerer)
 }
 
-// clientGoSettings change how informers heal, and what a [GateQueue] waits for. The zero value is the recommended setup.
-type clientGoSettings struct {
+// Settings change how informers heal, and what a [GateQueue] waits for. The zero value is the recommended setup.
+type Settings struct {
 	// MaxWait is the longest time for which a missing write holds back its key. After that the key is handled, although
 	// the cache is stale. The default is 5 minutes.
 	MaxWait time.Duration
@@ -46,7 +51,7 @@ type clientGoSettings struct {
 }
 
 // WrapConfig is [WrapConfig] with these settings.
-func (s clientGoSettings) WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
+func (s Settings) WrapConfig(name string, config *rest.Config, registerer prometheus.Registerer) *rest.Config {
 	logger := klog.Background()
 	wrapped, err := s.wrapConfig(name, config)
 	if err != nil {
@@ -54,21 +59,21 @@ func (s clientGoSettings) WrapConfig(name string, config *rest.Config, registere
 		return config
 	}
 	if registerer != nil {
-		registerMetricsWith(registerer, logger)
+		telemetry.Register(registerer, logger)
 	}
-	exportProgram(name)
+	telemetry.ExportProgram(name)
 	return wrapped
 }
 
-func (s clientGoSettings) wrapConfig(name string, config *rest.Config) (*rest.Config, error) {
-	chosen, err := newLimits(s.MaxWait)
+func (s Settings) wrapConfig(name string, config *rest.Config) (*rest.Config, error) {
+	chosen, err := ownwrites.NewLimits(s.MaxWait)
 	if err != nil {
 		return nil, err
 	}
-	return coverConfig(name, config, policy{
-		healing: newHealingPolicy(s.AuditEvery, !s.DisableWatchRenewal, klog.Background()),
-		writes:  writePolicy{limits: chosen},
-		exempt:  s.Exempt,
+	return coverage.CoverConfig(name, config, coverage.Policy{
+		Healing: healing.NewPolicy(s.AuditEvery, !s.DisableWatchRenewal, klog.Background()),
+		Writes:  ownwrites.Policy{Limits: chosen},
+		Exempt:  s.Exempt,
 	})
 }
 
@@ -86,10 +91,10 @@ func NewInformer(
 	resync time.Duration,
 	indexers toolscache.Indexers,
 ) toolscache.SharedIndexInformer {
-	covered := clusterBehind(config)
+	covered := coverage.ClusterBehind(config)
 	if covered == nil {
 		klog.Background().Error(errNotWrapped, "Stalewatch cannot follow an informer")
 		return toolscache.NewSharedIndexInformer(source, example, resync, indexers)
 	}
-	return covered.wrapNewInformer(nil)(source, example, resync, indexers)
+	return covered.WrapNewInformer(nil)(source, example, resync, indexers)
 }

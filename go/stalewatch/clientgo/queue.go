@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package clientgo
 
 import (
 	"context"
@@ -9,6 +9,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/gating"
 )
 
 // GateQueue puts the gate around a client-go controller with its own work queue. Use the queue and the function that it
@@ -25,22 +28,22 @@ func GateQueue[key comparable](
 	queue workqueue.TypedRateLimitingInterface[key],
 	handle func(context.Context, key) error,
 ) (workqueue.TypedRateLimitingInterface[key], func(context.Context, key) error) {
-	covered := clusterBehind(config)
+	covered := coverage.ClusterBehind(config)
 	if covered == nil {
 		klog.Background().Error(errNotWrapped, "Stalewatch cannot gate a queue", "controller", name)
 		return queue, handle
 	}
-	core := newGate(name, framework[key]{
+	core := gating.New(name, gating.Framework[key]{
 		// A key is only a name to the program, and its queue has no priorities.
-		nameOf:          func(key) (types.NamespacedName, bool) { return types.NamespacedName{}, false },
-		addWithPriority: func(to workqueue.TypedRateLimitingInterface[key], item key, _ int) { to.Add(item) },
-		isTerminal:      func(error) bool { return false },
-		isMeasureOnly:   func() bool { return false },
+		NameOf:          func(key) (types.NamespacedName, bool) { return types.NamespacedName{}, false },
+		AddWithPriority: func(to workqueue.TypedRateLimitingInterface[key], item key, _ int) { to.Add(item) },
+		IsTerminal:      func(error) bool { return false },
+		IsMeasureOnly:   func() bool { return false },
 	})
-	gated := &ownQueue[key]{TypedRateLimitingInterface: core.wrapQueue(covered, covered.logger, queue, false), gate: core}
+	gated := &ownQueue[key]{TypedRateLimitingInterface: core.WrapQueue(covered, covered.Logger, queue, false), gate: core}
 	return gated, func(ctx context.Context, item key) error {
-		_, err := core.run(covered.intoContext(ctx), item, func(ctx context.Context) (gateResult, error) {
-			return gateResult{}, handle(ctx, item)
+		_, err := core.Run(covered.IntoContext(ctx), item, func(ctx context.Context) (gating.Result, error) {
+			return gating.Result{}, handle(ctx, item)
 		})
 		return err
 	}
@@ -49,13 +52,13 @@ func GateQueue[key comparable](
 // ownQueue covers the calls that only a program's own worker loop makes.
 type ownQueue[key comparable] struct {
 	workqueue.TypedRateLimitingInterface[key]
-	gate *gate[key]
+	gate *gating.Gate[key]
 }
 
 // Forget is also how a worker gives up on a failing key, and then no retry would clear its state.
 func (q *ownQueue[key]) Forget(item key) {
 	q.TypedRateLimitingInterface.Forget(item)
-	q.gate.giveUp(item)
+	q.gate.GiveUp(item)
 }
 
 func (q *ownQueue[key]) ShutDownWithDrain() {

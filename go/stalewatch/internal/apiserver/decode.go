@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package apiserver
 
 import (
 	"bytes"
@@ -10,26 +10,26 @@ import (
 	cbor "k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
 
-// message is a type of the Kubernetes API that can be read from protobuf.
-type message interface {
+// Message is a type of the Kubernetes API that can be read from protobuf.
+type Message interface {
 	runtime.Object
 	Unmarshal([]byte) error
 }
 
 const (
-	statusKind  = "Status"
-	contentType = "Content-Type"
+	StatusKind  = "Status"
+	ContentType = "Content-Type"
 )
 
 var (
-	protobufPrefix = []byte("k8s\x00")
+	ProtobufPrefix = []byte("k8s\x00")
 	cborPrefix     = []byte("\xd9\xd9\xf7")
 )
 
-// decode reads JSON, protobuf or CBOR. It needs no scheme, because in each of them any object can be read as its
+// Decode reads JSON, protobuf or CBOR. It needs no scheme, because in each of them any object can be read as its
 // metadata.
-func decode(body []byte, into message) error {
-	if content, isProtobuf := bytes.CutPrefix(body, protobufPrefix); isProtobuf {
+func Decode(body []byte, into Message) error {
+	if content, isProtobuf := bytes.CutPrefix(body, ProtobufPrefix); isProtobuf {
 		envelope := &runtime.Unknown{}
 		if err := envelope.Unmarshal(content); err != nil {
 			return err

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package apiserver
 
 import (
 	"context"
@@ -20,23 +20,23 @@ import (
 // listTimeout is the API server's own default limit for a request.
 const listTimeout = time.Minute
 
-const metadataMember = "metadata"
+const MetadataMember = "metadata"
 
-// versionList is one page of a list, reduced to the key and resourceVersion of each object.
-type versionList struct {
+// VersionList is one page of a list, reduced to the key and resourceVersion of each object.
+type VersionList struct {
 	metav1.ListMeta
-	objects map[string]uint64
+	Objects map[string]uint64
 }
 
-// objectList is one page of a list, with the members of each object.
-type objectList struct {
+// ObjectList is one page of a list, with the members of each object.
+type ObjectList struct {
 	Metadata metav1.ListMeta
 	Items    []map[string]json.RawMessage
 }
 
 type (
-	versionLister func(context.Context, *scope, metav1.ListOptions) (versionList, error)
-	objectLister  func(_ context.Context, _ *scope, _ metav1.ListOptions, onlyMetadata bool) (objectList, error)
+	VersionLister func(context.Context, *Scope, metav1.ListOptions) (VersionList, error)
+	ObjectLister  func(_ context.Context, _ *Scope, _ metav1.ListOptions, onlyMetadata bool) (ObjectList, error)
 )
 
 // listClient sends the package's own lists. It takes the selectors from the scope, and never retries.
@@ -44,13 +44,13 @@ type listClient struct{ api *rest.RESTClient }
 
 type ownListKey struct{}
 
-// isOwnList keeps the transport from mistaking such a list for that of the informer, which may be waiting for it.
-func isOwnList(request *http.Request) bool {
+// IsOwnList keeps the transport from mistaking such a list for that of the informer, which may be waiting for it.
+func IsOwnList(request *http.Request) bool {
 	return request.Context().Value(ownListKey{}) != nil
 }
 
-// newListClient doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
-func newListClient(config *rest.Config, client *http.Client) (listClient, error) {
+// NewListClient doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
+func NewListClient(config *rest.Config, client *http.Client) (listClient, error) {
 	config = rest.CopyConfig(config)
 	config.RateLimiter = nil
 	config.QPS = -1
@@ -61,28 +61,28 @@ func newListClient(config *rest.Config, client *http.Client) (listClient, error)
 	return listClient{api}, err
 }
 
-func (c listClient) versions(ctx context.Context, of *scope, options metav1.ListOptions) (list versionList, err error) {
+func (c listClient) Versions(ctx context.Context, of *Scope, options metav1.ListOptions) (list VersionList, err error) {
 	err = c.list(ctx, of, options, true, func(body io.Reader) error {
-		list, err = decodeVersionList(body)
+		list, err = DecodeVersionList(body)
 		return err
 	})
 	return list, err
 }
 
-func (c listClient) objects(
-	ctx context.Context, of *scope, options metav1.ListOptions, onlyMetadata bool,
-) (list objectList, err error) {
+func (c listClient) Objects(
+	ctx context.Context, of *Scope, options metav1.ListOptions, onlyMetadata bool,
+) (list ObjectList, err error) {
 	err = c.list(ctx, of, options, onlyMetadata, func(body io.Reader) error { return json.NewDecoder(body).Decode(&list) })
 	return list, err
 }
 
 func (c listClient) list(
-	ctx context.Context, of *scope, options metav1.ListOptions, onlyMetadata bool, read func(io.Reader) error,
+	ctx context.Context, of *Scope, options metav1.ListOptions, onlyMetadata bool, read func(io.Reader) error,
 ) error {
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, ownListKey{}, true), listTimeout)
 	defer cancel()
-	options.LabelSelector = of.labels.String()
-	options.FieldSelector = of.fields.String()
+	options.LabelSelector = of.Labels.String()
+	options.FieldSelector = of.Fields.String()
 	accepted := runtime.ContentTypeJSON
 	if onlyMetadata {
 		accepted = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + accepted
@@ -97,10 +97,10 @@ func (c listClient) list(
 	return read(body)
 }
 
-// decodeVersionList reads one object at a time. The watch cache sends a whole type in one response, and with
+// DecodeVersionList reads one object at a time. The watch cache sends a whole type in one response, and with
 // annotations and managed fields, that can be larger than the program's own cache.
-func decodeVersionList(body io.Reader) (versionList, error) {
-	list := versionList{objects: map[string]uint64{}}
+func DecodeVersionList(body io.Reader) (VersionList, error) {
+	list := VersionList{Objects: map[string]uint64{}}
 	decoder := json.NewDecoder(body)
 	if first, err := decoder.Token(); err != nil || first != json.Delim('{') {
 		return list, unexpectedJSON(err)
@@ -109,10 +109,10 @@ func decodeVersionList(body io.Reader) (versionList, error) {
 		member, err := decoder.Token()
 		switch {
 		case err != nil:
-		case member == metadataMember:
+		case member == MetadataMember:
 			err = decoder.Decode(&list.ListMeta)
 		case member == "items":
-			err = decodeVersions(decoder, list.objects)
+			err = decodeVersions(decoder, list.Objects)
 		default:
 			err = decoder.Decode(&json.RawMessage{})
 		}
@@ -141,7 +141,7 @@ func decodeVersions(decoder *json.Decoder, into map[string]uint64) error {
 			return err
 		}
 		key := toolscache.NewObjectName(item.Metadata.Namespace, item.Metadata.Name).String()
-		into[key] = parseVersion(item.Metadata.ResourceVersion)
+		into[key] = ParseVersion(item.Metadata.ResourceVersion)
 	}
 	_, err = decoder.Token()
 	return err

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package apiserver
 
 import (
 	"bytes"
@@ -15,46 +15,46 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-func errorOf(response *http.Response) error {
+func ErrorOf(response *http.Response) error {
 	status := metav1.Status{Code: int32(response.StatusCode), Message: http.StatusText(response.StatusCode)}
-	if body, err := bufferBody(response); err == nil {
+	if body, err := BufferBody(response); err == nil {
 		// The body from a gateway is no Status, and changes nothing.
 		_, _, _ = scheme.Codecs.UniversalDeserializer().Decode(body, nil, &status)
 	}
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-// errorIn returns what client-go's REST client would.
-func errorIn(request *http.Request, response *http.Response, err error) error {
+// ErrorIn returns what client-go's REST client would.
+func ErrorIn(request *http.Request, response *http.Response, err error) error {
 	switch {
 	case err != nil:
 		return &url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}
 	case response.StatusCode != http.StatusOK:
-		return errorOf(response)
+		return ErrorOf(response)
 	default:
 		return nil
 	}
 }
 
-// bufferBody reads the body, and lets the client read it again.
-func bufferBody(response *http.Response) ([]byte, error) {
+// BufferBody reads the body, and lets the client read it again.
+func BufferBody(response *http.Response) ([]byte, error) {
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	return body, err
 }
 
-// answeredURL returns where the request has really gone, as far as the response tells. The response may be nil.
-func answeredURL(request *http.Request, response *http.Response) *url.URL {
+// AnsweredURL returns where the request has really gone, as far as the response tells. The response may be nil.
+func AnsweredURL(request *http.Request, response *http.Response) *url.URL {
 	if response != nil && response.Request != nil && response.Request.URL != nil {
 		return response.Request.URL
 	}
 	return request.URL
 }
 
-// serverOf returns the host, and the path before that of the API, by which a gateway may select a cluster.
+// ServerOf returns the host, and the path before that of the API, by which a gateway may select a cluster.
 // That prefix may itself contain /apis/. apiPath is the path that the client has asked for, without any prefix.
-func serverOf(address *url.URL, apiPath string) string {
+func ServerOf(address *url.URL, apiPath string) string {
 	prefix, isIntact := strings.CutSuffix(address.Path, apiPath)
 	if !isIntact {
 		// A wrapper has also changed the rest, such as the namespace.
@@ -63,7 +63,7 @@ func serverOf(address *url.URL, apiPath string) string {
 	return address.Host + prefix
 }
 
-func jsonResponse(request *http.Request, status int) *http.Response {
-	header := http.Header{contentType: {runtime.ContentTypeJSON}}
+func JSONResponse(request *http.Request, status int) *http.Response {
+	header := http.Header{ContentType: {runtime.ContentTypeJSON}}
 	return &http.Response{StatusCode: status, Header: header, Body: http.NoBody, Request: request}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package apiserver
 
 import (
 	"errors"
@@ -21,21 +21,21 @@ import (
 
 // Every type supports these field selectors.
 const (
-	nameField      = "metadata.name"
-	namespaceField = "metadata.namespace"
+	NameField      = "metadata.name"
+	NamespaceField = "metadata.namespace"
 )
 
-// target is what the path of a request names.
-type target struct {
+// Target is what the path of a request names.
+type Target struct {
 	schema.GroupVersionResource
-	namespace   string
-	name        string
-	subresource string
+	Namespace   string
+	Name        string
+	Subresource string
 }
 
-// parseTarget returns false for a path that names no resource, such as that of discovery.
-func parseTarget(path string) (target, bool) {
-	var parsed target
+// ParseTarget returns false for a path that names no resource, such as that of discovery.
+func ParseTarget(path string) (Target, bool) {
+	var parsed Target
 	parts := strings.Split(strings.Trim(path, "/"), "/")
 	switch {
 	case len(parts) > 2 && parts[0] == "api":
@@ -47,34 +47,34 @@ func parseTarget(path string) (target, bool) {
 	}
 	// A Namespace has these two subresources.
 	if len(parts) > 2 && parts[0] == "namespaces" && parts[2] != "status" && parts[2] != "finalize" {
-		parsed.namespace, parts = parts[1], parts[2:]
+		parsed.Namespace, parts = parts[1], parts[2:]
 	}
 	parsed.Resource = parts[0]
 	if len(parts) > 1 {
-		parsed.name = parts[1]
+		parsed.Name = parts[1]
 	}
 	if len(parts) > 2 {
-		parsed.subresource = parts[2]
+		parsed.Subresource = parts[2]
 	}
 	return parsed, true
 }
 
-// key is that of the named object in a store.
-func (t target) key() string {
-	return toolscache.NewObjectName(t.namespace, t.name).String()
+// Key is that of the named object in a store.
+func (t Target) Key() string {
+	return toolscache.NewObjectName(t.Namespace, t.Name).String()
 }
 
-// scope says which objects an informer holds. An empty namespace means all.
-type scope struct {
+// Scope says which objects an informer holds. An empty namespace means all.
+type Scope struct {
 	schema.GroupVersionResource
-	namespace string
-	labels    labels.Selector
-	fields    fields.Selector
+	Namespace string
+	Labels    labels.Selector
+	Fields    fields.Selector
 }
 
-// parseScope reads the URL of a list or a watch, which has the result of all options of the cache.
-func parseScope(address *url.URL, pathPrefix string) (*scope, error) {
-	watched, ok := parseTarget(strings.TrimPrefix(address.Path, pathPrefix))
+// ParseScope reads the URL of a list or a watch, which has the result of all options of the cache.
+func ParseScope(address *url.URL, pathPrefix string) (*Scope, error) {
+	watched, ok := ParseTarget(strings.TrimPrefix(address.Path, pathPrefix))
 	if !ok {
 		return nil, fmt.Errorf("the path %s names no resource", address.Path)
 	}
@@ -84,61 +84,61 @@ func parseScope(address *url.URL, pathPrefix string) (*scope, error) {
 	if err := errors.Join(labelErr, fieldErr); err != nil {
 		return nil, err
 	}
-	return &scope{watched.GroupVersionResource, watched.namespace, byLabels, byFields}, nil
+	return &Scope{watched.GroupVersionResource, watched.Namespace, byLabels, byFields}, nil
 }
 
-// covers ignores the version, because all versions of a type have the same objects.
-func (s *scope) covers(written target) bool {
-	return s.GroupResource() == written.GroupResource() && (s.namespace == "" || s.namespace == written.namespace)
+// Covers ignores the version, because all versions of a type have the same objects.
+func (s *Scope) Covers(written Target) bool {
+	return s.GroupResource() == written.GroupResource() && (s.Namespace == "" || s.Namespace == written.Namespace)
 }
 
-// alwaysHolds says whether the selectors match the object with this key, whatever its labels and its content are.
-func (s *scope) alwaysHolds(key string) bool {
+// AlwaysHolds says whether the selectors match the object with this key, whatever its labels and its content are.
+func (s *Scope) AlwaysHolds(key string) bool {
 	name, _ := toolscache.ParseObjectName(key)
-	return s.labels.Empty() && s.matches(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}) == certainMatch
+	return s.Labels.Empty() && s.Matches(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}) == CertainMatch
 }
 
-// neverHolds says whether the selectors exclude the object with this key by its name or its namespace.
-func (s *scope) neverHolds(key string) bool {
+// NeverHolds says whether the selectors exclude the object with this key by its name or its namespace.
+func (s *Scope) NeverHolds(key string) bool {
 	name, _ := toolscache.ParseObjectName(key)
-	return s.matchesFields(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}, nil) == noMatch
+	return s.matchesFields(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}, nil) == NoMatch
 }
 
-// match says whether selectors let an object in.
-type match int
+// Match says whether selectors let an object in.
+type Match int
 
 const (
-	noMatch match = iota
-	possibleMatch
-	certainMatch
+	NoMatch Match = iota
+	PossibleMatch
+	CertainMatch
 )
 
-// matches is not certain if a field selector names more than the metadata.
-func (s *scope) matches(object metav1.Object) match {
-	if !s.labels.Matches(labels.Set(object.GetLabels())) {
-		return noMatch
+// Matches is not certain if a field selector names more than the metadata.
+func (s *Scope) Matches(object metav1.Object) Match {
+	if !s.Labels.Matches(labels.Set(object.GetLabels())) {
+		return NoMatch
 	}
 	return s.matchesFields(object, nil)
 }
 
-// matchesContent is not certain if the object lacks a selected field. The API server derives some from others.
-func (s *scope) matchesContent(object apiObject) match {
+// MatchesContent is not certain if the object lacks a selected field. The API server derives some from others.
+func (s *Scope) MatchesContent(object Object) Match {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
-		return possibleMatch
+		return PossibleMatch
 	}
 	return s.matchesFields(object, content)
 }
 
 // matchesFields takes nil for content that is unknown.
-func (s *scope) matchesFields(object metav1.Object, content map[string]any) match {
-	result := certainMatch
-	for _, required := range s.fields.Requirements() {
+func (s *Scope) matchesFields(object metav1.Object, content map[string]any) Match {
+	result := CertainMatch
+	for _, required := range s.Fields.Requirements() {
 		value, isKnown := fieldOf(object, content, required.Field)
 		if !isKnown {
-			result = possibleMatch
+			result = PossibleMatch
 		} else if isEqual := value == required.Value; isEqual == (required.Operator == selection.NotEquals) {
-			return noMatch
+			return NoMatch
 		}
 	}
 	return result
@@ -146,9 +146,9 @@ func (s *scope) matchesFields(object metav1.Object, content map[string]any) matc
 
 func fieldOf(object metav1.Object, content map[string]any, field string) (text string, isKnown bool) {
 	switch field {
-	case nameField:
+	case NameField:
 		return object.GetName(), true
-	case namespaceField:
+	case NamespaceField:
 		return object.GetNamespace(), true
 	}
 	switch value, _, _ := unstructured.NestedFieldNoCopy(content, strings.Split(field, ".")...); value.(type) {
@@ -160,35 +160,35 @@ func fieldOf(object metav1.Object, content map[string]any, field string) (text s
 	}
 }
 
-// isFiltered is true if etcd has to read more objects than a list returns. It can't apply selectors, unless they name a
+// IsFiltered is true if etcd has to read more objects than a list returns. It can't apply selectors, unless they name a
 // single object.
-func (s *scope) isFiltered() bool {
-	_, namesOne := s.fields.RequiresExactMatch(nameField)
-	isOneLookup := namesOne && s.namespace != ""
-	return (!s.labels.Empty() || !s.fields.Empty()) && !isOneLookup
+func (s *Scope) IsFiltered() bool {
+	_, namesOne := s.Fields.RequiresExactMatch(NameField)
+	isOneLookup := namesOne && s.Namespace != ""
+	return (!s.Labels.Empty() || !s.Fields.Empty()) && !isOneLookup
 }
 
-// with keeps the selectors, because they decide whether an object belongs in the cache, and a permission can depend on
+// With keeps the selectors, because they decide whether an object belongs in the cache, and a permission can depend on
 // them. It leaves a field alone that they already fix.
-func (s *scope) with(field, value string) *scope {
-	if _, isFixed := s.fields.RequiresExactMatch(field); isFixed {
+func (s *Scope) With(field, value string) *Scope {
+	if _, isFixed := s.Fields.RequiresExactMatch(field); isFixed {
 		return s
 	}
 	narrowed := *s
-	narrowed.fields = fields.OneTermEqualSelector(field, value)
-	if !s.fields.Empty() {
-		narrowed.fields = fields.AndSelectors(s.fields, narrowed.fields)
+	narrowed.Fields = fields.OneTermEqualSelector(field, value)
+	if !s.Fields.Empty() {
+		narrowed.Fields = fields.AndSelectors(s.Fields, narrowed.Fields)
 	}
 	return &narrowed
 }
 
-func (s *scope) collectionPath() string {
+func (s *Scope) collectionPath() string {
 	root := path.Join("/apis", s.Group, s.Version)
 	if s.Group == "" {
 		root = path.Join("/api", s.Version)
 	}
-	if s.namespace == "" {
+	if s.Namespace == "" {
 		return path.Join(root, s.Resource)
 	}
-	return path.Join(root, "namespaces", s.namespace, s.Resource)
+	return path.Join(root, "namespaces", s.Namespace, s.Resource)
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package apiserver
 
 import (
 	"net/url"
@@ -15,8 +15,8 @@ func TestTargets(t *testing.T) {
 		"/version":                                    "",
 	} {
 		actual := ""
-		if parsed, ok := parseTarget(path); ok {
-			actual = resourceName(parsed.GroupVersionResource) + " " + parsed.key() + " " + parsed.subresource
+		if parsed, ok := ParseTarget(path); ok {
+			actual = ResourceName(parsed.GroupVersionResource) + " " + parsed.Key() + " " + parsed.Subresource
 		}
 		if actual != expected {
 			t.Errorf("%s: %q, expected %q", path, actual, expected)
@@ -28,7 +28,7 @@ func TestAServerKeepsItsWholePrefix(t *testing.T) {
 	const asked = "/api/v1/namespaces/apis/pods"
 	for _, prefix := range []string{"", "/clusters/a", "/apis/fleet.example.com/v1/clusters/a/proxy"} {
 		for _, sent := range []string{asked, "/api/v1/namespaces/other/pods"} {
-			if actual := serverOf(&url.URL{Host: "host", Path: prefix + sent}, asked); actual != "host"+prefix {
+			if actual := ServerOf(&url.URL{Host: "host", Path: prefix + sent}, asked); actual != "host"+prefix {
 				t.Errorf("%s gives %s", prefix+sent, actual)
 			}
 		}

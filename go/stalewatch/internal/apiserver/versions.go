@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package apiserver
 
 import (
 	"errors"
@@ -15,25 +15,25 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 )
 
-// anyVersion lets the API server answer a list from its watch cache, however far behind that is.
-const anyVersion = "0"
+// AnyVersion lets the API server answer a list from its watch cache, however far behind that is.
+const AnyVersion = "0"
 
-// apiObject has the same methods as controller-runtime's client.Object.
-type apiObject interface {
+// Object has the same methods as controller-runtime's client.Object.
+type Object interface {
 	metav1.Object
 	runtime.Object
 }
 
-func keyOf(object metav1.Object) string {
+func KeyOf(object metav1.Object) string {
 	return toolscache.MetaObjectToName(object).String()
 }
 
-func versionOf(object metav1.Object) uint64 {
-	return parseVersion(object.GetResourceVersion())
+func VersionOf(object metav1.Object) uint64 {
+	return ParseVersion(object.GetResourceVersion())
 }
 
-// parseVersion returns 0 for a resourceVersion that is not a number.
-func parseVersion(version string) uint64 {
+// ParseVersion returns 0 for a resourceVersion that is not a number.
+func ParseVersion(version string) uint64 {
 	number, err := strconv.ParseUint(version, 10, 64)
 	if err != nil {
 		return 0
@@ -41,13 +41,13 @@ func parseVersion(version string) uint64 {
 	return number
 }
 
-// resourceName is such as jobs.v1.batch or pods.v1.
-func resourceName(resource schema.GroupVersionResource) string {
+// ResourceName is such as jobs.v1.batch or pods.v1.
+func ResourceName(resource schema.GroupVersionResource) string {
 	return strings.TrimSuffix(resource.Resource+"."+resource.Version+"."+resource.Group, ".")
 }
 
-// kindOf takes the kind from the object if its Go type stands for several, as that of mere metadata does.
-func kindOf(object runtime.Object, known *runtime.Scheme) (schema.GroupVersionKind, error) {
+// KindOf takes the kind from the object if its Go type stands for several, as that of mere metadata does.
+func KindOf(object runtime.Object, known *runtime.Scheme) (schema.GroupVersionKind, error) {
 	own := object.GetObjectKind().GroupVersionKind()
 	switch object.(type) {
 	case *metav1.PartialObjectMetadata, *metav1.PartialObjectMetadataList:

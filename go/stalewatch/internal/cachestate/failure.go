@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package cachestate
 
 import (
 	"errors"
@@ -13,26 +13,26 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// failure is what an error of a list or a watch means.
-type failure struct {
-	// reason is that of a stale cache. It is empty if the error is part of the protocol.
-	reason string
-	// label is the value of "reason" in the counters of failed lists and restarted watches.
-	label   string
-	message string
+// Failure is what an error of a list or a watch means.
+type Failure struct {
+	// Reason is that of a stale cache. It is empty if the error is part of the protocol.
+	Reason string
+	// Label is the value of "reason" in the counters of failed lists and restarted watches.
+	Label   string
+	Message string
 }
 
 // These labels differ from the reason of their failure.
 const (
-	labelDecodeError     = "decode_error"
-	labelExpired         = "expired"
+	LabelDecodeError     = "decode_error"
+	LabelExpired         = "expired"
 	labelRejected        = "rejected"
-	labelVersionTooLarge = "version_too_large"
+	LabelVersionTooLarge = "version_too_large"
 )
 
-var failureLabels = []string{
-	reasonUnreachable, reasonThrottled, reasonServerError, labelVersionTooLarge, labelExpired, reasonUnauthorized,
-	reasonForbidden, "not_found", labelRejected, labelDecodeError,
+var FailureLabels = []string{
+	ReasonUnreachable, ReasonThrottled, ReasonServerError, LabelVersionTooLarge, LabelExpired, ReasonUnauthorized,
+	ReasonForbidden, "not_found", labelRejected, LabelDecodeError,
 }
 
 var (
@@ -47,13 +47,13 @@ var (
 	conversionError = regexp.MustCompile(`conversion webhook for \S+`)
 )
 
-// failureOf follows the same rules as the TypeScript library. The tests of both read testdata/failure-reasons.json.
-func failureOf(err error) failure {
+// FailureOf follows the same rules as the TypeScript library. The tests of both read testdata/failure-reasons.json.
+func FailureOf(err error) Failure {
 	reason, label := classify(err)
 	if conversionError.MatchString(err.Error()) {
-		reason = reasonConversion
+		reason = ReasonConversion
 	}
-	return failure{reason: reason, label: label, message: err.Error()}
+	return Failure{Reason: reason, Label: label, Message: err.Error()}
 }
 
 func classify(err error) (reason, label string) {
@@ -62,51 +62,51 @@ func classify(err error) (reason, label string) {
 	isNetwork := errors.As(err, &network)
 	switch text := err.Error(); {
 	case isNetwork && missingCredentials.MatchString(text):
-		return reasonUnauthorized, reasonUnauthorized
+		return ReasonUnauthorized, ReasonUnauthorized
 	case isNetwork, brokenResponse.MatchString(text):
-		return reasonUnreachable, "unreachable"
+		return ReasonUnreachable, "unreachable"
 	case !errors.As(err, &status), strings.Contains(text, "unable to decode an event from the watch stream"):
-		return reasonUndecodable, labelDecodeError
+		return ReasonUndecodable, LabelDecodeError
 	case apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge):
-		return reasonServerError, labelVersionTooLarge
+		return ReasonServerError, LabelVersionTooLarge
 	}
 	switch code := status.Status().Code; {
 	case code == http.StatusGone:
-		return "", labelExpired
+		return "", LabelExpired
 	case code == http.StatusUnauthorized:
-		return reasonUnauthorized, reasonUnauthorized
+		return ReasonUnauthorized, ReasonUnauthorized
 	case code == http.StatusForbidden:
-		return reasonForbidden, "forbidden"
+		return ReasonForbidden, "forbidden"
 	case code == http.StatusNotFound:
-		return reasonNotServed, "not_found"
+		return ReasonNotServed, "not_found"
 	case code == http.StatusTooManyRequests:
-		return reasonThrottled, "throttled"
+		return ReasonThrottled, "throttled"
 	case code < http.StatusBadRequest: // client-go reports an unknown content type with the status of the response.
-		return reasonUndecodable, labelDecodeError
+		return ReasonUndecodable, LabelDecodeError
 	case code < http.StatusInternalServerError:
-		return reasonServerError, labelRejected
+		return ReasonServerError, labelRejected
 	default:
-		return reasonServerError, "server_error"
+		return ReasonServerError, "server_error"
 	}
 }
 
-// mayRefuseWatchList is true for the answers of an API server that sends no initial events. client-go lists instead.
-func (f failure) mayRefuseWatchList() bool {
-	return f.reason == reasonServerError && f.label != labelVersionTooLarge
+// MayRefuseWatchList is true for the answers of an API server that sends no initial events. client-go lists instead.
+func (f Failure) MayRefuseWatchList() bool {
+	return f.Reason == ReasonServerError && f.Label != LabelVersionTooLarge
 }
 
-// refusesListing is true if the version of an exact list has expired or lies in the future, or if an aggregated API
+// RefusesListing is true if the version of an exact list has expired or lies in the future, or if an aggregated API
 // doesn't support such lists or their selectors.
-func (f failure) refusesListing() bool {
-	return f.label == labelExpired || f.label == labelVersionTooLarge || f.label == labelRejected
+func (f Failure) RefusesListing() bool {
+	return f.Label == LabelExpired || f.Label == LabelVersionTooLarge || f.Label == labelRejected
 }
 
-// isOverload is true if the API server has answered, and may well succeed in a moment.
-func (f failure) isOverload() bool {
-	return f.label == reasonThrottled || f.label == reasonServerError || f.label == labelVersionTooLarge
+// IsOverload is true if the API server has answered, and may well succeed in a moment.
+func (f Failure) IsOverload() bool {
+	return f.Label == ReasonThrottled || f.Label == ReasonServerError || f.Label == LabelVersionTooLarge
 }
 
-// isRefusal is true if the API server would reject the same request again.
-func (f failure) isRefusal() bool {
-	return f.reason == reasonForbidden || f.label == labelRejected
+// IsRefusal is true if the API server would reject the same request again.
+func (f Failure) IsRefusal() bool {
+	return f.Reason == ReasonForbidden || f.Label == labelRejected
 }

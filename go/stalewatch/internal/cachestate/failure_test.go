@@ -1,4 +1,4 @@
-package stalewatch
+package cachestate
 
 import (
 	"context"
@@ -14,6 +14,8 @@ import (
 	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	clientcmd "k8s.io/client-go/tools/clientcmd/api"
+
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // failureRow is a row of failure-reasons.json, and the API server that fails in this way.
@@ -48,7 +50,7 @@ func (row failureRow) ServeHTTP(response http.ResponseWriter, _ *http.Request) {
 }
 
 func TestErrorsHaveTheSameReasonsAsInTheLibrary(t *testing.T) {
-	for _, row := range readTable[failureRow](t, "failure-reasons.json") {
+	for _, row := range testkit.ReadTable[failureRow](t, "failure-reasons.json") {
 		t.Run(row.Name, func(t *testing.T) {
 			server := httptest.NewUnstartedServer(row)
 			server.Config.ErrorLog = log.New(io.Discard, "", 0)
@@ -63,8 +65,8 @@ func TestErrorsHaveTheSameReasonsAsInTheLibrary(t *testing.T) {
 			}
 			request := corev1.NewForConfigOrDie(config).RESTClient().Get().Resource("pods").MaxRetries(0)
 			err := request.Do(context.Background()).Into(&metav1.List{})
-			if failed := failureOf(err); failed.reason != row.Reason || failed.label != row.Label {
-				t.Errorf("%v: %q and %q, expected %q and %q", err, failed.reason, failed.label, row.Reason, row.Label)
+			if failed := FailureOf(err); failed.Reason != row.Reason || failed.Label != row.Label {
+				t.Errorf("%v: %q and %q, expected %q and %q", err, failed.Reason, failed.Label, row.Reason, row.Label)
 			}
 		})
 	}
@@ -73,12 +75,12 @@ func TestErrorsHaveTheSameReasonsAsInTheLibrary(t *testing.T) {
 func TestErrorsThatClientGoKeepsOnlyAsText(t *testing.T) {
 	const stream = "unable to decode an event from the watch stream: "
 	for err, expected := range map[error]string{
-		statusError(500, stream+"http2: client connection lost"):    reasonUnreachable,
-		statusError(500, stream+`time: invalid duration "http2: "`): reasonUndecodable,
-		errors.New(`time: unknown unit "d"`):                        reasonUndecodable,
-		statusError(500, "plugin: getting credentials: no"):         reasonServerError,
+		testkit.StatusError(500, stream+"http2: client connection lost"):    ReasonUnreachable,
+		testkit.StatusError(500, stream+`time: invalid duration "http2: "`): ReasonUndecodable,
+		errors.New(`time: unknown unit "d"`):                                ReasonUndecodable,
+		testkit.StatusError(500, "plugin: getting credentials: no"):         ReasonServerError,
 	} {
-		if actual := failureOf(err).reason; actual != expected {
+		if actual := FailureOf(err).Reason; actual != expected {
 			t.Errorf("%#v: %q, expected %q", err, actual, expected)
 		}
 	}

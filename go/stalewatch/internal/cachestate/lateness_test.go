@@ -1,4 +1,4 @@
-package stalewatch
+package cachestate
 
 import (
 	"testing"
@@ -14,17 +14,17 @@ func TestLatenessHoldsOnlyAPattern(t *testing.T) {
 		expected time.Duration
 	}{
 		"one late write":            {[]time.Duration{late}, 0, 0},
-		"two late writes":           {[]time.Duration{late, late}, lagHolds, late},
-		"two writes at the budget":  {[]time.Duration{lagBudget, lagBudget}, 0, 0},
+		"two late writes":           {[]time.Duration{late, late}, LagHolds, late},
+		"two writes at the budget":  {[]time.Duration{LagBudget, LagBudget}, 0, 0},
 		"a write in time after two": {[]time.Duration{late, late, time.Second}, 0, 0},
-		"two late writes long ago":  {[]time.Duration{late, late}, lagHolds + time.Second, 0},
+		"two late writes long ago":  {[]time.Duration{late, late}, LagHolds + time.Second, 0},
 	} {
-		var measured lateness
+		var measured Lateness
 		for _, delay := range each.delays {
-			measured.arrived(delay, now)
-			measured.caughtUp()
+			measured.Arrived(delay, now)
+			measured.CaughtUp()
 		}
-		if actual := measured.held(now.Add(each.after)); actual != each.expected {
+		if actual := measured.Held(now.Add(each.after)); actual != each.expected {
 			t.Errorf("%s: %v, expected %v", name, actual, each.expected)
 		}
 	}

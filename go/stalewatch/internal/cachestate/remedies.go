@@ -2,10 +2,10 @@
 
 // Code generated from src/library/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
 
-package stalewatch
+package cachestate
 
-// remedyOf returns the remedy in the log line "Cache is stale".
-func remedyOf(reason string) string {
+// RemedyOf returns the remedy in the log line "Cache is stale".
+func RemedyOf(reason string) string {
 	switch reason {
 	case "forbidden":
 		return "Grant list and watch to its ServiceAccount. A restart won't help."

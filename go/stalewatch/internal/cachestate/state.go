@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package cachestate
 
 import (
 	"cmp"
@@ -8,98 +8,98 @@ import (
 )
 
 const (
-	// lagBudget is the delay up to which a cache counts as fresh.
-	lagBudget = 30 * time.Second
-	// stalledAfter outlasts a restart of the API server, and client-go's longest backoff of one minute.
-	stalledAfter = 90 * time.Second
-	// stalledDeadWatches gives a new connection one chance.
-	stalledDeadWatches = 2
+	// LagBudget is the delay up to which a cache counts as fresh.
+	LagBudget = 30 * time.Second
+	// StalledAfter outlasts a restart of the API server, and client-go's longest backoff of one minute.
+	StalledAfter = 90 * time.Second
+	// StalledDeadWatches gives a new connection one chance.
+	StalledDeadWatches = 2
 )
 
 // The values of the label "state" of stalewatch_own_cache_state.
 const (
-	stateOK          = "ok"
-	stateLagging     = "lagging"
-	stateStalled     = "stalled"
-	stateNeverSynced = "never_synced"
+	StateOK          = "ok"
+	StateLagging     = "lagging"
+	StateStalled     = "stalled"
+	StateNeverSynced = "never_synced"
 )
 
-var cacheStates = []string{stateOK, stateLagging, stateStalled, stateNeverSynced}
+var CacheStates = []string{StateOK, StateLagging, StateStalled, StateNeverSynced}
 
 // The values of the label "reason" of stalewatch_own_cache_stale_info.
 const (
-	reasonForbidden      = "forbidden"
-	reasonUnauthorized   = "unauthorized"
-	reasonNotServed      = "not_served"
-	reasonUndecodable    = "undecodable"
-	reasonConversion     = "conversion"
-	reasonThrottled      = "throttled"
-	reasonServerError    = "server_error"
-	reasonUnreachable    = "unreachable"
-	reasonSilent         = "silent"
+	ReasonForbidden      = "forbidden"
+	ReasonUnauthorized   = "unauthorized"
+	ReasonNotServed      = "not_served"
+	ReasonUndecodable    = "undecodable"
+	ReasonConversion     = "conversion"
+	ReasonThrottled      = "throttled"
+	ReasonServerError    = "server_error"
+	ReasonUnreachable    = "unreachable"
+	ReasonSilent         = "silent"
 	reasonRewound        = "rewound"
-	reasonStopped        = "stopped"
+	ReasonStopped        = "stopped"
 	reasonLate           = "late"
-	reasonListing        = "listing"
-	reasonBacklog        = "backlog"
-	reasonBlockedHandler = "blocked_handler"
+	ReasonListing        = "listing"
+	ReasonBacklog        = "backlog"
+	ReasonBlockedHandler = "blocked_handler"
 )
 
-// evidence is all that the state of a cache depends on.
-type evidence struct {
-	cacheLag
-	// unsynced is the time for which the informer has run without completing its first list.
-	unsynced time.Duration
-	// failure is the reason why no watch works, or empty. failing is the time for which that is proven.
-	failure string
-	failing time.Duration
-	// message is the text of the last error, for the log.
-	message     string
-	deadWatches int
-	isRewound   bool
-	// handling is the time for which an event handler has been in one call.
-	handling time.Duration
+// Evidence is all that the state of a cache depends on.
+type Evidence struct {
+	CacheLag
+	// Unsynced is the time for which the informer has run without completing its first list.
+	Unsynced time.Duration
+	// Failure is the reason why no watch works, or empty. failing is the time for which that is proven.
+	Failure string
+	Failing time.Duration
+	// Message is the text of the last error, for the log.
+	Message     string
+	DeadWatches int
+	IsRewound   bool
+	// Handling is the time for which an event handler has been in one call.
+	Handling time.Duration
 }
 
-// decide is the same rule as in the TypeScript library, whose store and handlers can't fall behind its watch. The tests
+// Decide is the same rule as in the TypeScript library, whose store and handlers can't fall behind its watch. The tests
 // of both read testdata/cache-states.json.
-func (e evidence) decide() (state, reason string) {
+func (e Evidence) Decide() (state, reason string) {
 	switch {
-	case e.unsynced > stalledAfter:
-		return stateNeverSynced, cmp.Or(e.failure, reasonListing)
-	case e.failing >= stalledAfter:
-		return stateStalled, e.failure
-	case e.isRewound:
-		return stateStalled, reasonRewound
-	case min(e.backlog, e.unchanged) >= stalledAfter:
-		return stateStalled, reasonStopped
-	case e.deadWatches >= stalledDeadWatches:
-		return stateStalled, cmp.Or(e.failure, reasonSilent)
-	case e.backlog > lagBudget:
-		return stateLagging, reasonBacklog
-	case min(e.missing, e.unchanged) >= stalledAfter:
-		return stateStalled, cmp.Or(e.failure, reasonSilent)
-	case max(e.missing, e.late) > lagBudget:
-		return stateLagging, cmp.Or(e.failure, reasonLate)
-	case e.handling > lagBudget:
-		return stateLagging, reasonBlockedHandler
+	case e.Unsynced > StalledAfter:
+		return StateNeverSynced, cmp.Or(e.Failure, ReasonListing)
+	case e.Failing >= StalledAfter:
+		return StateStalled, e.Failure
+	case e.IsRewound:
+		return StateStalled, reasonRewound
+	case min(e.Backlog, e.Unchanged) >= StalledAfter:
+		return StateStalled, ReasonStopped
+	case e.DeadWatches >= StalledDeadWatches:
+		return StateStalled, cmp.Or(e.Failure, ReasonSilent)
+	case e.Backlog > LagBudget:
+		return StateLagging, ReasonBacklog
+	case min(e.Missing, e.Unchanged) >= StalledAfter:
+		return StateStalled, cmp.Or(e.Failure, ReasonSilent)
+	case max(e.Missing, e.Late) > LagBudget:
+		return StateLagging, cmp.Or(e.Failure, reasonLate)
+	case e.Handling > LagBudget:
+		return StateLagging, ReasonBlockedHandler
 	default:
-		return stateOK, ""
+		return StateOK, ""
 	}
 }
 
-// cacheLag is the part of the evidence that comes from the program's writes.
-type cacheLag struct {
-	// hasWrites is false until the program has written something that concerns the cache.
-	hasWrites bool
-	// missing is the age of the oldest write that the store must receive.
-	missing time.Duration
-	// late is the last delay above the budget, for as long as lateness holds it.
-	late time.Duration
-	// unchanged is the time for which the version of the store has stood still.
-	unchanged time.Duration
-	// backlog is the time for which an event has been waiting between the watch and the store.
-	backlog time.Duration
-	// running is the time since the informer's first request.
-	running time.Duration
+// CacheLag is the part of the evidence that comes from the program's writes.
+type CacheLag struct {
+	// HasWrites is false until the program has written something that concerns the cache.
+	HasWrites bool
+	// Missing is the age of the oldest write that the store must receive.
+	Missing time.Duration
+	// Late is the last delay above the budget, for as long as lateness holds it.
+	Late time.Duration
+	// Unchanged is the time for which the version of the store has stood still.
+	Unchanged time.Duration
+	// Backlog is the time for which an event has been waiting between the watch and the store.
+	Backlog time.Duration
+	// Running is the time since the informer's first request.
+	Running time.Duration
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package cachestate
 
 import (
 	"encoding/json"
@@ -25,16 +25,16 @@ func TestStatesAreThoseOfTheLibrary(t *testing.T) {
 	}
 	for _, row := range rows {
 		given := row.Evidence
-		found := evidence{failure: given.Failure, deadWatches: given.DeadWatches, isRewound: given.IsRewound}
-		found.unsynced = given.UnsyncedSeconds * time.Second
-		found.failing = given.FailingSeconds * time.Second
-		found.missing = given.MissingSeconds * time.Second
-		found.unchanged = given.UnchangedSeconds * time.Second
-		found.late = given.LateSeconds * time.Second
-		if state, reason := found.decide(); state != row.State || reason != row.Reason {
+		found := Evidence{Failure: given.Failure, DeadWatches: given.DeadWatches, IsRewound: given.IsRewound}
+		found.Unsynced = given.UnsyncedSeconds * time.Second
+		found.Failing = given.FailingSeconds * time.Second
+		found.Missing = given.MissingSeconds * time.Second
+		found.Unchanged = given.UnchangedSeconds * time.Second
+		found.Late = given.LateSeconds * time.Second
+		if state, reason := found.Decide(); state != row.State || reason != row.Reason {
 			t.Errorf("%s: %s, %s", row.Name, state, reason)
 		}
-		if row.Reason != "" && remedyOf(row.Reason) == "" {
+		if row.Reason != "" && RemedyOf(row.Reason) == "" {
 			t.Errorf("%s has no remedy", row.Reason)
 		}
 	}

@@ -1,28 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package clock
 
 import "time"
 
-// moment is monotonic time since the start of the process. 0 means never.
-type moment = time.Duration
+// Moment is monotonic time since the start of the process. 0 means never.
+type Moment = time.Duration
 
 var processStart = time.Now().Add(-time.Nanosecond)
 
-func currentMoment() moment {
+func Now() Moment {
 	return time.Since(processStart)
 }
 
-// momentOf converts a time that was read in this process.
-func momentOf(at time.Time) moment {
+// Of converts a time that was read in this process.
+func Of(at time.Time) Moment {
 	return at.Sub(processStart)
 }
 
-// untilTick aligns the timers of all informers, because waking the process costs more than their work does.
-func untilTick(period time.Duration) time.Duration {
-	return untilTickAfter(period, 0)
+// UntilTick aligns the timers of all informers, because waking the process costs more than their work does.
+func UntilTick(period time.Duration) time.Duration {
+	return UntilTickAfter(period, 0)
 }
 
-func untilTickAfter(period, delay time.Duration) time.Duration {
-	return period - (currentMoment()+delay)%period
+func UntilTickAfter(period, delay time.Duration) time.Duration {
+	return period - (Now()+delay)%period
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package coverage
 
 import (
 	"strings"
@@ -9,13 +9,13 @@ import (
 
 type hungGate time.Duration
 
-func (g hungGate) longestReconcile() time.Duration { return time.Duration(g) }
+func (g hungGate) LongestReconcile() time.Duration { return time.Duration(g) }
 
 func TestOnlyAReconcileBeyondTheLimitIsHung(t *testing.T) {
-	home := &cluster{controllers: &sync.Map{}}
+	home := &Cluster{controllers: &sync.Map{}}
 	home.controllers.Store("orders", hungGate(time.Hour))
 	for limit, isHung := range map[time.Duration]bool{0: false, time.Hour: false, time.Minute: true} {
-		if found := home.findHungController(limit); strings.Contains(found, "controller orders") != isHung {
+		if found := home.FindHungController(limit); strings.Contains(found, "controller orders") != isHung {
 			t.Errorf("with a limit of %v: %q", limit, found)
 		}
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package coverage
 
 import (
 	"net/http"
@@ -8,12 +8,16 @@ import (
 	"strings"
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // transport sees the response to each write, and the requests of informers. Unlike a wrapper of client.Client, it does
 // not depend on which methods a version of controller-runtime has, and also covers clientsets.
 type transport struct {
-	cluster *cluster
+	cluster *Cluster
 	next    http.RoundTripper
 }
 
@@ -27,46 +31,46 @@ func (t *transport) WrappedRoundTripper() http.RoundTripper {
 
 func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, err := t.route(request)
-	t.cluster.noteResponse(request, response, err)
+	t.cluster.NoteResponse(request, response, err)
 	return response, err
 }
 
 func (t *transport) route(request *http.Request) (*http.Response, error) {
-	if isOwnList(request) {
+	if apiserver.IsOwnList(request) {
 		return t.next.RoundTrip(request)
 	}
 	if request.Method == http.MethodGet {
-		if sender, unmarked := t.cluster.senderOf(request); sender != nil {
-			return sender.roundTrip(unmarked, t.cluster.group, t.next)
+		if sender, unmarked := t.cluster.SenderOf(request); sender != nil {
+			return sender.RoundTrip(unmarked, t.cluster.Group, t.next)
 		}
 	}
-	target, isResource := parseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix))
-	if !isResource || request.URL.Host != t.cluster.host {
+	target, isResource := apiserver.ParseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.PathPrefix))
+	if !isResource || request.URL.Host != t.cluster.Host {
 		return t.next.RoundTrip(request)
 	}
 	if t.cluster.relays != nil {
-		if response, isRelayed, err := t.cluster.relays.roundTrip(request, target, t.next); isRelayed {
+		if response, isRelayed, err := t.cluster.relays.RoundTrip(request, target, t.next); isRelayed {
 			return response, err
 		}
 	}
-	isStream := slices.Contains(connections, target.subresource) ||
+	isStream := slices.Contains(connections, target.Subresource) ||
 		(request.Method == http.MethodGet && request.URL.Query().Has("watch"))
 	if isStream {
 		return t.next.RoundTrip(request)
 	}
-	span := noSpan
-	if runFrom(request.Context()) != nil {
-		span = startRequestSpan(request, target)
+	span := telemetry.NoSpan
+	if ownwrites.RunFrom(request.Context()) != nil {
+		span = telemetry.StartRequestSpan(request, target)
 	}
-	response, err := t.cluster.writes.roundTrip(request, target, t.next)
-	endRequestSpan(span, response, err)
+	response, err := t.cluster.Writes.RoundTrip(request, target, t.next)
+	telemetry.EndRequestSpan(span, response, err)
 	return response, err
 }
 
 // wrapTransport doesn't wrap twice, because a further cache often gets the manager's rest.Config or HTTP client.
-func (c *cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
+func (c *Cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
 	for inner, isWrapper := next.(utilnet.RoundTripperWrapper); isWrapper; {
-		if own, isOwn := inner.(*transport); isOwn && own.cluster.root() == c.root() {
+		if own, isOwn := inner.(*transport); isOwn && own.cluster.Root() == c.Root() {
 			return next
 		}
 		inner, isWrapper = inner.WrappedRoundTripper().(utilnet.RoundTripperWrapper)
@@ -74,8 +78,8 @@ func (c *cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
 	return &transport{cluster: c, next: next}
 }
 
-// wrapClient leaves nil as it is, so that the manager creates a client from its configuration.
-func (c *cluster) wrapClient(httpClient *http.Client) *http.Client {
+// WrapClient leaves nil as it is, so that the manager creates a client from its configuration.
+func (c *Cluster) WrapClient(httpClient *http.Client) *http.Client {
 	if httpClient == nil {
 		return nil
 	}

@@ -1,25 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package coverage
 
 import (
 	"net/http"
 
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+
+	"stalewatch.dev/go/stalewatch/internal/relay"
 )
 
-// coverConfig is for a program without a manager. The transport of the result relays the requests of its informers.
-func coverConfig(name string, config *rest.Config, with policy) (*rest.Config, error) {
-	if clusterBehind(config) != nil {
+// CoverConfig is for a program without a manager. The transport of the result relays the requests of its informers.
+func CoverConfig(name string, config *rest.Config, with Policy) (*rest.Config, error) {
+	if ClusterBehind(config) != nil {
 		return config, nil
 	}
-	covered, config, err := newCluster(name, config, scheme.Scheme, with)
+	covered, config, err := New(name, config, scheme.Scheme, with)
 	if err != nil {
 		return nil, err
 	}
-	covered.relays = &relays{group: covered.group, newInformer: covered.newMirrored}
-	if covered.relays.client, err = rest.HTTPClientFor(config); err != nil {
+	covered.relays = &relay.Relays{Group: covered.Group, NewInformer: covered.newMirrored}
+	if covered.relays.Client, err = rest.HTTPClientFor(config); err != nil {
 		return nil, err
 	}
 	wrap := config.WrapTransport
@@ -30,18 +32,18 @@ func coverConfig(name string, config *rest.Config, with policy) (*rest.Config, e
 		}
 		return wrap(next)
 	}
-	return config, covered.connect(config, covered.relays.client)
+	return config, covered.Connect(config, covered.relays.Client)
 }
 
 // clusterQuery asks the WrapTransport of a rest.Config for its cluster. That field survives any copy of the
 // configuration, and wrappers that are added later call ours first.
 type clusterQuery struct {
 	http.RoundTripper
-	found *cluster
+	found *Cluster
 }
 
-// clusterBehind returns nil unless the configuration comes from WrapConfig.
-func clusterBehind(config *rest.Config) *cluster {
+// ClusterBehind returns nil unless the configuration comes from WrapConfig.
+func ClusterBehind(config *rest.Config) *Cluster {
 	asking := &clusterQuery{RoundTripper: http.DefaultTransport}
 	if config != nil && config.WrapTransport != nil {
 		config.WrapTransport(asking)

@@ -1,4 +1,4 @@
-package stalewatch
+package frames
 
 import (
 	"bytes"
@@ -15,16 +15,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
-func framesOf(stream []byte, isProtobuf bool) *frameDecoder {
-	return newFrameDecoder(io.NopCloser(iotest.OneByteReader(bytes.NewReader(stream))), isProtobuf)
+func framesOf(stream []byte, isProtobuf bool) *Decoder {
+	return NewDecoder(io.NopCloser(iotest.OneByteReader(bytes.NewReader(stream))), isProtobuf)
 }
 
 func enveloped(content interface{ Marshal() ([]byte, error) }) []byte {
 	raw, _ := content.Marshal()
 	encoded, _ := (&runtime.Unknown{Raw: raw, ContentType: "x"}).Marshal()
-	return append(bytes.Clone(protobufPrefix), encoded...)
+	return append(bytes.Clone(apiserver.ProtobufPrefix), encoded...)
 }
 
 func TestAFrameHasItsKeyAndItsOwnBytes(t *testing.T) {
@@ -41,7 +43,7 @@ func TestAFrameHasItsKeyAndItsOwnBytes(t *testing.T) {
 		events := framesOf([]byte(text+text+text[:len(text)-1]), name == "protobuf")
 		for range 2 {
 			kind, found, err := events.Decode()
-			if got, _ := found.(*frame); err != nil || kind != watch.Added || keyOf(got) != "shop/a" || versionOf(got) != 7 || got.bytes.String() != text {
+			if got, _ := found.(*Frame); err != nil || kind != watch.Added || apiserver.KeyOf(got) != "shop/a" || apiserver.VersionOf(got) != 7 || got.Bytes.String() != text {
 				t.Fatalf("%s: %v %+v %v", name, kind, found, err)
 			}
 		}
@@ -61,7 +63,7 @@ func TestWhatIsNoEventIsAnError(t *testing.T) {
 
 func TestAnErrorFrameKeepsItsStatus(t *testing.T) {
 	for _, isProtobuf := range []bool{false, true} {
-		kind, status, err := framesOf(errorFrame(&apierrors.NewResourceExpired("too old").ErrStatus, isProtobuf), isProtobuf).Decode()
+		kind, status, err := framesOf(ErrorFrame(&apierrors.NewResourceExpired("too old").ErrStatus, isProtobuf), isProtobuf).Decode()
 		if err != nil || kind != watch.Error || !apierrors.IsResourceExpired(apierrors.FromObject(status)) {
 			t.Errorf("protobuf %v: %v %v %v", isProtobuf, kind, status, err)
 		}
@@ -70,15 +72,15 @@ func TestAnErrorFrameKeepsItsStatus(t *testing.T) {
 
 func TestAProtobufListMustBeComplete(t *testing.T) {
 	list := &corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: "9", Continue: "next"}, Items: []corev1.ConfigMap{
-		{ObjectMeta: metav1.ObjectMeta{Name: "a", ResourceVersion: "5"}, Data: map[string]string{"large": strings.Repeat("x", 2*readSize)}},
+		{ObjectMeta: metav1.ObjectMeta{Name: "a", ResourceVersion: "5"}, Data: map[string]string{"large": strings.Repeat("x", 2*ReadSize)}},
 		{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "b", ResourceVersion: "6"}},
 	}}
 	body := enveloped(list)
-	page, err := decodeProtobufList(bytes.NewReader(body))
-	if err != nil || page.ResourceVersion != "9" || page.Continue != "next" || !maps.Equal(page.objects, map[string]uint64{"a": 5, "shop/b": 6}) {
+	page, err := DecodeProtobufList(bytes.NewReader(body))
+	if err != nil || page.ResourceVersion != "9" || page.Continue != "next" || !maps.Equal(page.Objects, map[string]uint64{"a": 5, "shop/b": 6}) {
 		t.Errorf("%+v %v", page, err)
 	}
-	if _, err := decodeProtobufList(bytes.NewReader(body[:readSize])); err == nil {
+	if _, err := DecodeProtobufList(bytes.NewReader(body[:ReadSize])); err == nil {
 		t.Error("a list that breaks off has passed")
 	}
 }

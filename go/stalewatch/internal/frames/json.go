@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package frames
 
 import (
 	"bytes"
@@ -9,6 +9,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
 // encoding/json can't skip a value without validating every byte of it, twice. client-go is about to validate the same
@@ -32,7 +34,7 @@ func splitJSON(data []byte, _ bool) (advance int, token []byte, err error) {
 // readJSONEvent returns the type and the object of an event.
 func readJSONEvent(event []byte, into *metav1.ObjectMeta) (watch.EventType, []byte) {
 	object := fromMember(event, "object")
-	for name, value := range members(fromMember(object, metadataMember)) {
+	for name, value := range members(fromMember(object, apiserver.MetadataMember)) {
 		switch string(name) {
 		case nameMember:
 			into.Name = jsonString(value)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package frames
 
 import (
 	"bufio"
@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
 // The generated Unmarshal methods copy an object twice and decode all of its metadata, including the managed fields.
@@ -43,7 +45,7 @@ func splitProtobuf(data []byte, _ bool) (advance int, token []byte, err error) {
 func readProtobufEvent(framed []byte, into *metav1.ObjectMeta) (watch.EventType, []byte) {
 	event := framed[lengthSize:]
 	object := protobufField(protobufField(event, eventObjectNumber), extensionNumber)
-	readProtobufObject(protobufField(bytes.TrimPrefix(object, protobufPrefix), envelopeNumber), into)
+	readProtobufObject(protobufField(bytes.TrimPrefix(object, apiserver.ProtobufPrefix), envelopeNumber), into)
 	return watch.EventType(protobufField(event, eventTypeNumber)), object
 }
 
@@ -69,12 +71,12 @@ func protobufField(data []byte, wanted protowire.Number) []byte {
 	}
 }
 
-// decodeProtobufList is like decodeVersionList, and also reads one object at a time.
-func decodeProtobufList(body io.Reader) (versionList, error) {
-	list := versionList{objects: map[string]uint64{}}
-	envelope := bufio.NewReaderSize(body, readSize)
-	prefix := make([]byte, len(protobufPrefix))
-	if _, err := io.ReadFull(envelope, prefix); err != nil || !bytes.Equal(prefix, protobufPrefix) {
+// DecodeProtobufList is like DecodeVersionList, and also reads one object at a time.
+func DecodeProtobufList(body io.Reader) (apiserver.VersionList, error) {
+	list := apiserver.VersionList{Objects: map[string]uint64{}}
+	envelope := bufio.NewReaderSize(body, ReadSize)
+	prefix := make([]byte, len(apiserver.ProtobufPrefix))
+	if _, err := io.ReadFull(envelope, prefix); err != nil || !bytes.Equal(prefix, apiserver.ProtobufPrefix) {
 		return list, errNoProtobufList
 	}
 	var field bytes.Buffer
@@ -91,7 +93,7 @@ func decodeProtobufList(body io.Reader) (versionList, error) {
 			if number == itemsNumber {
 				var item metav1.ObjectMeta
 				readProtobufObject(field.Bytes(), &item)
-				list.objects[keyOf(&item)] = versionOf(&item)
+				list.Objects[apiserver.KeyOf(&item)] = apiserver.VersionOf(&item)
 			}
 			return err
 		})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -9,6 +9,10 @@ import (
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
 // minWait is the shortest wait before a reconcile that gets a span.
@@ -16,16 +20,16 @@ const minWait = 10 * time.Millisecond
 
 // startSpan starts the trace of a reconcile, with its triggers and the waits before it. A reconcile can have several
 // causes, so it has no parent. state may be nil. The caller holds the mutex.
-func (g *gate[request]) startSpan(
-	ctx context.Context, req request, state *object, now moment,
+func (g *Gate[request]) startSpan(
+	ctx context.Context, req request, state *object, now clock.Moment,
 ) (context.Context, trace.Span) {
-	if now < g.untracedUntil && !hasTracerProvider() {
-		return ctx, noSpan
+	if now < g.untracedUntil && !telemetry.HasTracerProvider() {
+		return ctx, telemetry.NoSpan
 	}
 	if state == nil {
 		state = &object{}
 	}
-	ctx, span := tracer.Start(ctx, g.spanName, reconcileOptions(state.previous)...)
+	ctx, span := telemetry.Tracer.Start(ctx, g.spanName, reconcileOptions(state.previous)...)
 	if !span.IsRecording() {
 		// An eBPF agent can attach at any time, and sets no provider.
 		if !span.SpanContext().IsValid() {
@@ -33,15 +37,15 @@ func (g *gate[request]) startSpan(
 		}
 		return ctx, span
 	}
-	hasRecorded.Store(true)
-	identity := identityOf(g.name, req)
+	telemetry.HasRecorded.Store(true)
+	identity := telemetry.IdentityOf(g.Name, req)
 	span.SetAttributes(identity...)
 	ctx = g.describeReconcile(ctx, span, req)
-	due, events := g.causes.peek(req)
+	due, events := g.Causes.Peek(req)
 	if state.requeue != nil {
-		due[causeRequeue] = state.requeue.first.due
+		due[triggers.CauseRequeue] = state.requeue.First.Due
 	}
-	var earliest moment
+	var earliest clock.Moment
 	for each, at := range due {
 		if at == 0 || at > now {
 			continue
@@ -49,53 +53,53 @@ func (g *gate[request]) startSpan(
 		if earliest == 0 || at < earliest {
 			earliest = at
 		}
-		switch cause(each) {
-		case causeRetry:
-			events.addChange("retry")
-		case causeRequeue:
-			events.addChange("requeue(" + state.requeue.first.interval.name + ")")
+		switch triggers.Cause(each) {
+		case triggers.CauseRetry:
+			events.AddChange("retry")
+		case triggers.CauseRequeue:
+			events.AddChange("requeue(" + state.requeue.First.Interval.Name + ")")
 		}
 	}
-	if state.previous.is(linkSkip) {
+	if state.previous.Is(telemetry.LinkSkip) {
 		// The trace of the first skip has all waits until then.
-		if earliest = state.previous.endedAt; earliest != 0 {
-			events.addChange("caught_up")
+		if earliest = state.previous.EndedAt; earliest != 0 {
+			events.AddChange("caught_up")
 		}
 	}
 	setTriggers(span, events)
 	if earliest == 0 {
 		return ctx, span
 	}
-	if state.previous.is(linkRetry) {
+	if state.previous.Is(telemetry.LinkRetry) {
 		count := attribute.Int("stalewatch.retry.count", state.retries.failures)
-		recordWait(ctx, "wait for retry", state.previous.endedAt, earliest, identity, waitReason.String("backoff"), count)
+		recordWait(ctx, "wait for retry", state.previous.EndedAt, earliest, identity, telemetry.WaitReason.String("backoff"), count)
 	}
-	recordWait(ctx, "wait in queue", earliest, now, identity, waitReason.String("queue"))
+	recordWait(ctx, "wait in queue", earliest, now, identity, telemetry.WaitReason.String("queue"))
 	return ctx, span
 }
 
-func setTriggers(span trace.Span, events confirmedEvents) {
-	if len(events.changes) > 0 {
-		span.SetAttributes(attribute.StringSlice("stalewatch.triggers", events.changes))
+func setTriggers(span trace.Span, events triggers.ConfirmedEvents) {
+	if len(events.Changes) > 0 {
+		span.SetAttributes(attribute.StringSlice("stalewatch.triggers", events.Changes))
 	}
-	if len(events.texts) > 0 {
-		span.SetAttributes(attribute.StringSlice("stalewatch.triggered_by", events.texts))
+	if len(events.Texts) > 0 {
+		span.SetAttributes(attribute.StringSlice("stalewatch.triggered_by", events.Texts))
 	}
-	if events.omitted > 0 {
-		span.SetAttributes(attribute.Int("stalewatch.triggered_by_omitted", events.omitted))
+	if events.Omitted > 0 {
+		span.SetAttributes(attribute.Int("stalewatch.triggered_by_omitted", events.Omitted))
 	}
 }
 
 func recordWait(
-	ctx context.Context, name string, from, until moment, identity []attribute.KeyValue, own ...attribute.KeyValue,
+	ctx context.Context, name string, from, until clock.Moment, identity []attribute.KeyValue, own ...attribute.KeyValue,
 ) {
 	if until-from < minWait {
 		return
 	}
 	// The wall clock may have been set since the start of the process.
 	now := time.Now()
-	origin := now.Add(-momentOf(now))
-	_, span := tracer.Start(ctx, name, trace.WithTimestamp(origin.Add(from)))
+	origin := now.Add(-clock.Of(now))
+	_, span := telemetry.Tracer.Start(ctx, name, trace.WithTimestamp(origin.Add(from)))
 	span.SetAttributes(slices.Concat(identity, own)...)
 	span.End(trace.WithTimestamp(origin.Add(until)))
 }

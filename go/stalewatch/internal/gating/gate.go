@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -14,49 +14,56 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/syncperiod"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
-// framework is what a gate needs to know about the library that runs its controller.
-type framework[request comparable] struct {
-	// nameOf returns false for a request that names no object.
-	nameOf func(request) (types.NamespacedName, bool)
-	// addWithPriority ignores the priority if the queue has none.
-	addWithPriority func(workqueue.TypedRateLimitingInterface[request], request, int)
-	// isTerminal is true for an error after which no retry comes.
-	isTerminal func(error) bool
-	// isMeasureOnly lets each reconcile run, and only measures the waits that it would have had.
-	isMeasureOnly func() bool
+// Framework is what a gate needs to know about the library that runs its controller.
+type Framework[request comparable] struct {
+	// NameOf returns false for a request that names no object.
+	NameOf func(request) (types.NamespacedName, bool)
+	// AddWithPriority ignores the priority if the queue has none.
+	AddWithPriority func(workqueue.TypedRateLimitingInterface[request], request, int)
+	// IsTerminal is true for an error after which no retry comes.
+	IsTerminal func(error) bool
+	// IsMeasureOnly lets each reconcile run, and only measures the waits that it would have had.
+	IsMeasureOnly func() bool
 }
 
-// gateResult is what a reconcile asks of its queue.
-type gateResult struct {
+// Result is what a reconcile asks of its queue.
+type Result struct {
 	Requeue      bool
 	RequeueAfter time.Duration
 }
 
-// gate belongs to one controller. It holds back each request whose earlier writes a cache lacks, and measures and
+// Gate belongs to one controller. It holds back each request whose earlier writes a cache lacks, and measures and
 // traces the reconciles that run.
-type gate[request comparable] struct {
-	framework  framework[request]
-	name       string
+type Gate[request comparable] struct {
+	framework  Framework[request]
+	Name       string
 	spanName   string
 	outcomes   outcomeCounters
 	conflicts  prometheus.Counter
-	intervals  intervals
-	causes     causes[request]
-	work       *workCounters
-	resyncs    resyncEstimate
+	intervals  triggers.Intervals
+	Causes     triggers.Causes[request]
+	work       *triggers.WorkCounters
+	resyncs    syncperiod.Estimate
 	running    runningReconciles
 	checkSetup sync.Once
 	// expectsCall is true from the creation of its queue until the first reconcile.
 	expectsCall atomic.Bool
 	// cluster is nil until the gate knows its manager.
-	cluster atomic.Pointer[cluster]
+	cluster atomic.Pointer[coverage.Cluster]
 	// lifetime ends with the controller.
 	lifetime context.Context
 	end      context.CancelFunc
-	// needsElection means that the controller is known to run only in the leader.
-	needsElection atomic.Bool
+	// NeedsElection means that the controller is known to run only in the leader.
+	NeedsElection atomic.Bool
 	takeover      sync.Once
 	// isBehindLeader means that the controller has stopped before its caches had the previous leader's writes.
 	isBehindLeader bool
@@ -66,33 +73,33 @@ type gate[request comparable] struct {
 	queue    workqueue.TypedRateLimitingInterface[request]
 	isSource bool
 	// untracedUntil is when the gate next tries to start a span without a tracer provider.
-	untracedUntil moment
+	untracedUntil clock.Moment
 	// objects has only those for which a write, a requeue or a retry is outstanding.
 	objects map[request]*object
 	// written has each cached type that the controller has written.
 	written map[schema.GroupResource]bool
 }
 
-func newGate[request comparable](name string, with framework[request]) *gate[request] {
-	created := &gate[request]{
-		name:      name,
+func New[request comparable](name string, with Framework[request]) *Gate[request] {
+	created := &Gate[request]{
+		Name:      name,
 		spanName:  name + " reconcile",
 		framework: with,
 		outcomes:  newOutcomeCounters(name),
-		conflicts: conflicts.WithLabelValues(name),
-		intervals: intervals{controller: name},
-		work:      newWorkCounters(name),
+		conflicts: telemetry.Conflicts.WithLabelValues(name),
+		intervals: triggers.Intervals{Controller: name},
+		work:      triggers.NewWorkCounters(name),
 		objects:   map[request]*object{},
 		written:   map[schema.GroupResource]bool{},
 	}
 	created.lifetime, created.end = context.WithCancel(context.Background())
-	created.causes.init(name, with.nameOf)
+	created.Causes.Init(name, with.NameOf)
 	created.running.limit = stuckAfter
 	return created
 }
 
-// startAsSource is for a controller that hands its queue to the gate, instead of letting the gate wrap it.
-func (g *gate[request]) startAsSource(ctx context.Context, queue workqueue.TypedRateLimitingInterface[request]) error {
+// StartAsSource is for a controller that hands its queue to the gate, instead of letting the gate wrap it.
+func (g *Gate[request]) StartAsSource(ctx context.Context, queue workqueue.TypedRateLimitingInterface[request]) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.isSource {
@@ -103,41 +110,41 @@ func (g *gate[request]) startAsSource(ctx context.Context, queue workqueue.Typed
 	if g.queue == nil {
 		g.queue = queue
 	}
-	g.attach(clusterFrom(ctx))
+	g.attach(coverage.ClusterFrom(ctx))
 	context.AfterFunc(ctx, g.stop)
 	return nil
 }
 
-func (g *gate[request]) errShared() error {
-	return errors.New("the gate " + g.name + " already belongs to a controller: create one for each")
+func (g *Gate[request]) errShared() error {
+	return errors.New("the gate " + g.Name + " already belongs to a controller: create one for each")
 }
 
 // attach exports the metrics that a running controller has from the start. It may be called more than once. cluster is
 // nil unless the manager is known to come from NewManager.
-func (g *gate[request]) attach(cluster *cluster) {
+func (g *Gate[request]) attach(cluster *coverage.Cluster) {
 	if cluster != nil {
 		// Without a manager, each informer and each handler may have its own period.
-		if cluster.hasManager {
-			g.resyncs.exportPeriod(g.name, cluster.group)
+		if cluster.HasManager {
+			g.resyncs.ExportPeriod(g.Name, cluster.Group)
 		}
-		cluster.addController(g.name, g)
+		cluster.AddController(g.Name, g)
 		g.cluster.Store(cluster)
 	}
-	g.intervals.createRanges()
+	g.intervals.CreateRanges()
 }
 
-// run calls reconcile, unless the request must wait.
-func (g *gate[request]) run(
-	ctx context.Context, req request, reconcile func(context.Context) (gateResult, error),
-) (result gateResult, err error) {
+// Run calls reconcile, unless the request must wait.
+func (g *Gate[request]) Run(
+	ctx context.Context, req request, reconcile func(context.Context) (Result, error),
+) (result Result, err error) {
 	g.checkSetup.Do(func() {
 		g.expectsCall.Store(false)
-		g.attach(clusterFrom(ctx))
+		g.attach(coverage.ClusterFrom(ctx))
 		g.logMissingSetup(ctx)
-		g.stopWithManager(clusterFrom(ctx))
+		g.stopWithManager(coverage.ClusterFrom(ctx))
 	})
 	if !g.awaitEarlierLeaders() {
-		return gateResult{}, nil
+		return Result{}, nil
 	}
 	// The queue of Options hands out no object that must wait. Any other queue does.
 	if _, isHeld := g.hold(ctx, req, 0); isHeld {
@@ -146,25 +153,25 @@ func (g *gate[request]) run(
 
 	ctx, span, begun := g.begin(ctx, req)
 	defer span.End()
-	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins, isMeasureOnly: g.framework.isMeasureOnly()}
+	current := &ownwrites.Run{Context: ctx, Controller: g.Name, Origins: &g.Causes.Origins, IsMeasureOnly: g.framework.IsMeasureOnly()}
 	if span.IsRecording() {
-		current.request = req
+		current.Request = req
 	}
-	current.follow = func(resource schema.GroupResource, writes []*ownWrite) {
+	current.Follow = func(resource schema.GroupResource, writes []*ownwrites.Row) {
 		g.follow(current.Context, req, resource, writes)
 	}
 	// A panic leaves this error in place, and continues to the controller.
-	err = errPanic
-	if name, isNamed := g.framework.nameOf(req); isNamed {
-		if home := clusterFrom(ctx); home != nil {
-			begun.estimate = g.resyncs.begin(home.group, g.name, name)
-			begun.estimate.sources = g.causes.sourcesOf(req)
+	err = telemetry.ErrPanic
+	if name, isNamed := g.framework.NameOf(req); isNamed {
+		if home := coverage.ClusterFrom(ctx); home != nil {
+			begun.estimate = g.resyncs.Begin(home.Group, g.Name, name)
+			begun.estimate.Sources = g.Causes.SourcesOf(req)
 		}
 	}
 	g.running.add(current, begun.at)
 	defer func() {
 		g.running.remove(current)
-		current.end()
+		current.End()
 		g.finish(req, span, current, begun, result, err)
 		if g.lifetime.Err() != nil {
 			g.releaseResources()
@@ -173,13 +180,13 @@ func (g *gate[request]) run(
 	return reconcile(current)
 }
 
-func (g *gate[request]) logMissingSetup(ctx context.Context) {
-	logger := loggerFrom(ctx)
-	if cluster := clusterFrom(ctx); cluster == nil {
+func (g *Gate[request]) logMissingSetup(ctx context.Context) {
+	logger := telemetry.LoggerFrom(ctx)
+	if cluster := coverage.ClusterFrom(ctx); cluster == nil {
 		logger.Error(nil, "The gate sees no writes: create the manager with stalewatch.NewManager")
-	} else if !cluster.hasManager && !cluster.hasInformer.Load() {
+	} else if !cluster.HasManager && !cluster.HasInformer.Load() {
 		logger.Info("The gate has no informer to wait for: use clientgo.NewInformer for the types that you write")
-	} else if !cluster.hasInformer.Load() {
+	} else if !cluster.HasInformer.Load() {
 		logger.Info("The gate knows no informer yet: a NewCache of the manager must keep the option NewInformer")
 	}
 	g.mu.Lock()
@@ -191,31 +198,31 @@ func (g *gate[request]) logMissingSetup(ctx context.Context) {
 
 // beginning is what the end of a reconcile needs to know of its start.
 type beginning struct {
-	at        moment
-	trigger   trigger
-	remaining timer
+	at        clock.Moment
+	trigger   triggers.Trigger
+	remaining triggers.Timer
 	retries   backoff
-	estimate  estimated
+	estimate  syncperiod.Estimated
 }
 
 // begin starts the span of a reconcile that runs, and takes over what the previous one has left.
-func (g *gate[request]) begin(ctx context.Context, req request) (context.Context, trace.Span, beginning) {
+func (g *Gate[request]) begin(ctx context.Context, req request) (context.Context, trace.Span, beginning) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
-	begun := beginning{at: currentMoment()}
+	begun := beginning{at: clock.Now()}
 	ctx, span := g.startSpan(ctx, req, state, begun.at)
 	if state == nil {
-		begun.trigger, _ = g.causes.triggerOf(req, nil, false, begun.at)
+		begun.trigger, _ = g.Causes.TriggerOf(req, nil, false, begun.at)
 		return ctx, span, begun
 	}
-	begun.trigger, begun.remaining = g.causes.triggerOf(req, state.requeue, state.retries.failures > 0, begun.at)
+	begun.trigger, begun.remaining = g.Causes.TriggerOf(req, state.requeue, state.retries.failures > 0, begun.at)
 	// Writes can be missing here only with MeasureOnly.
 	if len(state.missing) > 0 {
-		state.startWaits(ctx, identityOf(g.name, req))
+		state.startWaits(ctx, telemetry.IdentityOf(g.Name, req))
 		g.releaseLater(req, state)
 	}
-	g.intervals.end(state.requeue, begun.at)
+	g.intervals.End(state.requeue, begun.at)
 	begun.retries = state.retries
 	state.requeue = nil
 	state.previous = nil
@@ -225,22 +232,22 @@ func (g *gate[request]) begin(ctx context.Context, req request) (context.Context
 }
 
 // finish records the result of a reconcile.
-func (g *gate[request]) finish(
-	req request, span trace.Span, ended *run, begun beginning, result gateResult, err error,
+func (g *Gate[request]) finish(
+	req request, span trace.Span, ended *ownwrites.Run, begun beginning, result Result, err error,
 ) {
-	now := currentMoment()
-	g.resyncs.record(begun.estimate, now-begun.at, err)
-	g.work.record(begun.trigger, begun.at, now)
+	now := clock.Now()
+	g.resyncs.Record(begun.estimate, now-begun.at, err)
+	g.work.Record(begun.trigger, begun.at, now)
 	g.countOrigin(req, ended, begun, now)
 	retries := begun.retries
-	outcome := outcomeOf(err, err != nil && g.framework.isTerminal(err), ended.hasChanged.Load())
+	outcome := outcomeOf(err, err != nil && g.framework.IsTerminal(err), ended.HasChanged.Load())
 	g.outcomes.record(span, outcome, err)
-	setCorrectedReads(span, ended.correctedReads.Load())
-	var next *requeue
+	setCorrectedReads(span, ended.CorrectedReads.Load())
+	var next *triggers.Requeue
 	switch {
 	case err == nil && result.RequeueAfter > 0:
-		next = g.intervals.start(ended.intervalOf(result.RequeueAfter), result.RequeueAfter, begun.remaining)
-		setRequeue(span, next.interval.name, result.RequeueAfter)
+		next = g.intervals.Start(ended.IntervalOf(result.RequeueAfter), result.RequeueAfter, begun.remaining)
+		setRequeue(span, next.Interval.Name, result.RequeueAfter)
 		retries = backoff{}
 	case outcome == outcomeError:
 		if isPassingConflict(err, retries.errors) {
@@ -261,33 +268,33 @@ func (g *gate[request]) finish(
 	state.requeue = next
 	state.retries = retries
 	if next == nil {
-		state.previous = newPredecessor(span, linkRetry, now)
+		state.previous = telemetry.NewPredecessor(span, telemetry.LinkRetry, now)
 	} else {
-		state.previous = newPredecessor(span, linkRequeue, now)
-		next.askedBy = state.previous
+		state.previous = telemetry.NewPredecessor(span, telemetry.LinkRequeue, now)
+		next.AskedBy = state.previous
 	}
 }
 
 // countOrigin also follows the streak of the request's own writes.
-func (g *gate[request]) countOrigin(req request, ended *run, begun beginning, now moment) {
-	event := begun.trigger.event
-	isOwn := event.scope != nil && g.causes.origins.count(event, now-begun.at) == originOwnWrite
+func (g *Gate[request]) countOrigin(req request, ended *ownwrites.Run, begun beginning, now clock.Moment) {
+	event := begun.trigger.Event
+	isOwn := event.Scope != nil && g.Causes.Origins.Count(event, now-begun.at) == triggers.OriginOwnWrite
 	switch {
-	case event.scope == nil || !ended.hasChanged.Load():
-		g.causes.loops.end(req)
+	case event.Scope == nil || !ended.HasChanged.Load():
+		g.Causes.Loops.End(req)
 	case isOwn:
-		g.causes.loops.proceed(ended, req, event.scope, now)
+		g.Causes.Loops.Proceed(ended, req, event.Scope, now)
 	default:
-		g.causes.loops.interrupt(req)
+		g.Causes.Loops.Interrupt(req)
 	}
 }
 
-func (g *gate[request]) longestReconcile() time.Duration {
-	return g.running.longest(currentMoment())
+func (g *Gate[request]) LongestReconcile() time.Duration {
+	return g.running.longest(clock.Now())
 }
 
 // stateOf creates the state if there is none. The caller holds the mutex.
-func (g *gate[request]) stateOf(req request) *object {
+func (g *Gate[request]) stateOf(req request) *object {
 	state := g.objects[req]
 	if state == nil {
 		state = &object{}
@@ -296,8 +303,8 @@ func (g *gate[request]) stateOf(req request) *object {
 	return state
 }
 
-// giveUp is for a worker that stops retrying a failing request, whose state no further reconcile would clear.
-func (g *gate[request]) giveUp(req request) {
+// GiveUp is for a worker that stops retrying a failing request, whose state no further reconcile would clear.
+func (g *Gate[request]) GiveUp(req request) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if state := g.objects[req]; state != nil && state.retries.failures > 0 {
@@ -307,7 +314,7 @@ func (g *gate[request]) giveUp(req request) {
 }
 
 // prune forgets an object for which nothing is outstanding. The caller holds the mutex.
-func (g *gate[request]) prune(req request, state *object) {
+func (g *Gate[request]) prune(req request, state *object) {
 	if len(state.missing) == 0 && state.requeue == nil && state.retries.failures == 0 && state.previous == nil {
 		delete(g.objects, req)
 	}

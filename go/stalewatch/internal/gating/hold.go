@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -8,26 +8,30 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // follow makes later reconciles of the request wait for the writes. ctx is that of the reconcile that has sent them.
-func (g *gate[request]) follow(
-	ctx context.Context, req request, resource schema.GroupResource, writes []*ownWrite,
+func (g *Gate[request]) follow(
+	ctx context.Context, req request, resource schema.GroupResource, writes []*ownwrites.Row,
 ) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !g.written[resource] {
 		g.written[resource] = true
-		createWaitSeries(g.name, resource, g)
+		createWaitSeries(g.Name, resource, g)
 	}
 	for _, row := range writes {
 		onChange := func() {
-			row.reportTimeout(ctx, g.name)
+			row.ReportTimeout(ctx, g.Name)
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			g.release(req)
 		}
-		if row.notify(onChange) {
+		if row.Notify(onChange) {
 			state := g.stateOf(req)
 			state.missing = append(state.missing, row)
 		}
@@ -36,26 +40,26 @@ func (g *gate[request]) follow(
 
 // hold decides about a request that has just left the queue. If it must wait, the gate counts a skip, and enqueues it
 // again later. hold also returns the highest priority with which the request has left the queue during its wait.
-func (g *gate[request]) hold(ctx context.Context, req request, priority int) (highest int, isHeld bool) {
+func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (highest int, isHeld bool) {
 	highest, writes := g.takeBack(req, priority)
 	if len(writes) == 0 {
 		return highest, false
 	}
-	recheck(writes)
+	ownwrites.Recheck(writes)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.release(req)
 	state := g.objects[req]
-	if state == nil || len(state.missing) == 0 || g.framework.isMeasureOnly() {
+	if state == nil || len(state.missing) == 0 || g.framework.IsMeasureOnly() {
 		return highest, false
 	}
-	ctx, span := g.startSpan(ctx, req, state, currentMoment())
+	ctx, span := g.startSpan(ctx, req, state, clock.Now())
 	defer span.End()
-	for _, resource := range state.startWaits(ctx, identityOf(g.name, req)) {
-		countWithExemplar(skips.WithLabelValues(g.name, resource.Group, resource.Resource), span.SpanContext())
+	for _, resource := range state.startWaits(ctx, telemetry.IdentityOf(g.Name, req)) {
+		telemetry.CountWithExemplar(telemetry.Skips.WithLabelValues(g.Name, resource.Group, resource.Resource), span.SpanContext())
 	}
 	g.outcomes.record(span, outcomeSkipped, nil)
-	state.previous = newPredecessor(span, linkSkip, 0)
+	state.previous = telemetry.NewPredecessor(span, telemetry.LinkSkip, 0)
 	state.isHeld = true
 	state.priority = highest
 	g.releaseLater(req, state)
@@ -64,7 +68,7 @@ func (g *gate[request]) hold(ctx context.Context, req request, priority int) (hi
 
 // takeBack ends an earlier hold, so that a write that arrives now does not cause a second reconcile. It returns the
 // higher of both priorities, and the writes that still hold the request.
-func (g *gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
+func (g *Gate[request]) takeBack(req request, priority int) (int, []*ownwrites.Row) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
@@ -81,29 +85,29 @@ func (g *gate[request]) takeBack(req request, priority int) (int, []*ownWrite) {
 
 // release forgets the writes that no longer hold the request. If it's held and none is left, release enqueues it. The
 // caller holds the mutex.
-func (g *gate[request]) release(req request) {
+func (g *Gate[request]) release(req request) {
 	state := g.objects[req]
 	if state == nil || len(state.missing) == 0 {
 		return
 	}
 	now := time.Now()
-	state.missing = slices.DeleteFunc(state.missing, func(row *ownWrite) bool { return row.holdsFor(now) <= 0 })
+	state.missing = slices.DeleteFunc(state.missing, func(row *ownwrites.Row) bool { return row.HoldsFor(now) <= 0 })
 	for resource, wait := range state.waits {
-		if !slices.ContainsFunc(state.missing, func(row *ownWrite) bool { return row.scope.GroupResource() == resource }) {
+		if !slices.ContainsFunc(state.missing, func(row *ownwrites.Row) bool { return row.Scope.GroupResource() == resource }) {
 			delete(state.waits, resource)
-			histogram := waitSeconds.WithLabelValues(g.name, resource.Group, resource.Resource)
-			observeWithExemplar(histogram, now.Sub(wait.since), wait.span.SpanContext())
+			histogram := telemetry.WaitSeconds.WithLabelValues(g.Name, resource.Group, resource.Resource)
+			telemetry.ObserveWithExemplar(histogram, now.Sub(wait.since), wait.span.SpanContext())
 			wait.span.End()
 		}
 	}
 	g.releaseLater(req, state)
-	if state.previous.is(linkSkip) && len(state.missing) == 0 {
-		state.previous.endedAt = currentMoment()
+	if state.previous.Is(telemetry.LinkSkip) && len(state.missing) == 0 {
+		state.previous.EndedAt = clock.Now()
 	}
 	if state.isHeld && len(state.missing) == 0 {
 		state.isHeld = false
 		if g.queue != nil {
-			g.framework.addWithPriority(g.queue, req, state.priority)
+			g.framework.AddWithPriority(g.queue, req, state.priority)
 		}
 	}
 	g.prune(req, state)
@@ -111,7 +115,7 @@ func (g *gate[request]) release(req request) {
 
 // releaseLater ends a wait for writes that reads show, because no event may come for a long time. The caller holds the
 // mutex.
-func (g *gate[request]) releaseLater(req request, state *object) {
+func (g *Gate[request]) releaseLater(req request, state *object) {
 	if state.timer != nil {
 		state.timer.Stop()
 		state.timer = nil
@@ -121,7 +125,7 @@ func (g *gate[request]) releaseLater(req request, state *object) {
 	}
 	now, longest, isLimited := time.Now(), time.Duration(0), false
 	for _, row := range state.missing {
-		if remaining := row.holdsFor(now); remaining != untilItChanges {
+		if remaining := row.HoldsFor(now); remaining != ownwrites.UntilItChanges {
 			longest, isLimited = max(longest, remaining), true
 		}
 	}
@@ -134,7 +138,7 @@ func (g *gate[request]) releaseLater(req request, state *object) {
 	}
 }
 
-func (g *gate[request]) longestWait(resource schema.GroupResource) time.Duration {
+func (g *Gate[request]) longestWait(resource schema.GroupResource) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var longest time.Duration

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -10,16 +10,21 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
 // object is what the gate keeps between two reconciles of a request.
 type object struct {
 	// missing has the rows of the informers' tables that may hold the request.
-	missing []*ownWrite
+	missing []*ownwrites.Row
 	// waits has an entry for each type from the first skip until the last write of that type has arrived.
 	waits    map[schema.GroupResource]wait
-	requeue  *requeue
-	previous *predecessor
+	requeue  *triggers.Requeue
+	previous *telemetry.Predecessor
 	retries  backoff
 	// isHeld means that the request has left the queue without a reconcile. The gate must add it again, with priority.
 	isHeld   bool
@@ -37,9 +42,9 @@ type wait struct {
 // the span in ctx.
 func (o *object) startWaits(ctx context.Context, identity []attribute.KeyValue) []schema.GroupResource {
 	var stale []schema.GroupResource
-	var scopes []*scope
+	var scopes []*apiserver.Scope
 	for _, missing := range slices.Backward(o.missing) {
-		scope := missing.scope
+		scope := missing.Scope
 		resource := scope.GroupResource()
 		if slices.Contains(stale, resource) {
 			continue
@@ -50,7 +55,7 @@ func (o *object) startWaits(ctx context.Context, identity []attribute.KeyValue) 
 			o.waits = map[schema.GroupResource]wait{}
 		}
 		if _, isWaiting := o.waits[resource]; !isWaiting {
-			o.waits[resource] = wait{since: time.Now(), span: missing.startWaitSpan(ctx, identity)}
+			o.waits[resource] = wait{since: time.Now(), span: missing.StartWaitSpan(ctx, identity)}
 		}
 	}
 	setStale(ctx, scopes)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"errors"
@@ -10,6 +10,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // The values of the label "result" of stalewatch_reconciles_total.
@@ -53,7 +55,7 @@ func newOutcomeCounters(controller string) outcomeCounters {
 	counters := outcomeCounters{}
 	outcomes := []string{outcomeChanged, outcomeUnchanged, outcomeSkipped, outcomeError, outcomeTerminalError}
 	for _, outcome := range outcomes {
-		counters[outcome] = reconciles.WithLabelValues(controller, outcome)
+		counters[outcome] = telemetry.Reconciles.WithLabelValues(controller, outcome)
 	}
 	return counters
 }

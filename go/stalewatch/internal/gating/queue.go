@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -8,11 +8,15 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/util/workqueue"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
-// wrapQueue returns a gatedQueue, unless the gate already has a controller. home may be nil.
-func (g *gate[request]) wrapQueue(
-	home *cluster, logger logr.Logger, queue workqueue.TypedRateLimitingInterface[request], hasPriorities bool,
+// WrapQueue returns a GatedQueue, unless the gate already has a controller. home may be nil.
+func (g *Gate[request]) WrapQueue(
+	home *coverage.Cluster, logger logr.Logger, queue workqueue.TypedRateLimitingInterface[request], hasPriorities bool,
 ) workqueue.TypedRateLimitingInterface[request] {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -22,46 +26,46 @@ func (g *gate[request]) wrapQueue(
 	}
 	g.queue = queue
 	// A program's own worker may finish a key without handling it.
-	g.expectsCall.Store(home == nil || home.hasManager)
+	g.expectsCall.Store(home == nil || home.HasManager)
 	g.attach(home)
-	var events *eventLog
+	var events *triggers.Log
 	if home != nil {
-		events = &home.events
+		events = &home.Events
 	}
-	g.causes.start(events, hasPriorities)
-	return &gatedQueue[request]{
-		TypedRateLimitingInterface: queue, gate: g, logger: logger, endFirstList: sync.OnceFunc(g.causes.endFirstList),
+	g.Causes.Start(events, hasPriorities)
+	return &GatedQueue[request]{
+		TypedRateLimitingInterface: queue, gate: g, logger: logger, endFirstList: sync.OnceFunc(g.Causes.EndFirstList),
 	}
 }
 
-// gatedQueue hands out only the requests that need not wait.
-type gatedQueue[request comparable] struct {
+// GatedQueue hands out only the requests that need not wait.
+type GatedQueue[request comparable] struct {
 	workqueue.TypedRateLimitingInterface[request]
-	gate         *gate[request]
+	gate         *Gate[request]
 	logger       logr.Logger
 	endFirstList func()
 }
 
-func (q *gatedQueue[request]) Add(req request) {
-	q.noteAdd(req, false)
+func (q *GatedQueue[request]) Add(req request) {
+	q.NoteAdd(req, false)
 	q.TypedRateLimitingInterface.Add(req)
 }
 
-// noteAdd is for an add without a delay.
-func (q *gatedQueue[request]) noteAdd(req request, isLowPriority bool) {
-	q.gate.causes.add(req, isLowPriority, currentMoment())
+// NoteAdd is for an add without a delay.
+func (q *GatedQueue[request]) NoteAdd(req request, isLowPriority bool) {
+	q.gate.Causes.Add(req, isLowPriority, clock.Now())
 }
 
-func (q *gatedQueue[request]) Get() (request, bool) {
-	req, _, isShutDown := q.next(func() (request, int, bool) {
+func (q *GatedQueue[request]) Get() (request, bool) {
+	req, _, isShutDown := q.Next(func() (request, int, bool) {
 		req, isShutDown := q.TypedRateLimitingInterface.Get()
 		return req, 0, isShutDown
 	})
 	return req, isShutDown
 }
 
-// next calls get until a request may run. For the others it calls Done, but not Forget, so their backoff stays.
-func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, int, bool) {
+// Next calls get until a request may run. For the others it calls Done, but not Forget, so their backoff stays.
+func (q *GatedQueue[request]) Next(get func() (request, int, bool)) (request, int, bool) {
 	q.endFirstList()
 	q.gate.awaitEarlierLeaders()
 	for {
@@ -70,7 +74,7 @@ func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, in
 			return req, priority, true
 		}
 		if highest, isHeld := q.gate.hold(context.Background(), req, priority); !isHeld {
-			q.gate.causes.take(req)
+			q.gate.Causes.Take(req)
 			return req, highest, false
 		}
 		q.Done(req)
@@ -78,17 +82,17 @@ func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, in
 }
 
 // Done notices a controller that has finished a request without the gate.
-func (q *gatedQueue[request]) Done(req request) {
+func (q *GatedQueue[request]) Done(req request) {
 	if q.gate.expectsCall.CompareAndSwap(true, false) {
 		q.logger.Error(nil, "The gate was not called, and protects nothing: pass it to Complete",
-			"controller", q.gate.name)
+			"controller", q.gate.Name)
 	}
-	q.gate.causes.done(req)
+	q.gate.Causes.Done(req)
 	q.TypedRateLimitingInterface.Done(req)
 }
 
-func (q *gatedQueue[request]) ShutDown() {
+func (q *GatedQueue[request]) ShutDown() {
 	q.TypedRateLimitingInterface.ShutDown()
 	q.gate.stop()
-	q.gate.causes.stop()
+	q.gate.Causes.Stop()
 }

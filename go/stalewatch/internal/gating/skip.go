@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import "time"
 
@@ -38,14 +38,14 @@ func (b *backoff) skip() (isAttempt bool) {
 }
 
 // resultOfSkip drops no RequeueAfter: the reconcile that follows the wait asks for its own.
-func (g *gate[request]) resultOfSkip(req request) gateResult {
+func (g *Gate[request]) resultOfSkip(req request) Result {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if state := g.objects[req]; state != nil && state.retries.skip() {
-		return gateResult{Requeue: true}
+		return Result{Requeue: true}
 	}
 	if !g.isSource {
-		return gateResult{RequeueAfter: pollInterval}
+		return Result{RequeueAfter: pollInterval}
 	}
-	return gateResult{}
+	return Result{}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -11,29 +11,32 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 var rootOptions = []trace.SpanStartOption{trace.WithNewRoot(), trace.WithSpanKind(trace.SpanKindConsumer)}
 
-func reconcileOptions(previous *predecessor) []trace.SpanStartOption {
+func reconcileOptions(previous *telemetry.Predecessor) []trace.SpanStartOption {
 	if previous == nil {
 		return rootOptions
 	}
-	reason := []attribute.KeyValue{attribute.String("stalewatch.link.reason", previous.reason)}
-	return append(slices.Clip(rootOptions), trace.WithLinks(trace.Link{SpanContext: previous.span, Attributes: reason}))
+	reason := []attribute.KeyValue{attribute.String("stalewatch.link.reason", previous.Reason)}
+	return append(slices.Clip(rootOptions), trace.WithLinks(trace.Link{SpanContext: previous.Span, Attributes: reason}))
 }
 
 // describeReconcile names the object in the span, and the span in the log.
-func (g *gate[request]) describeReconcile(ctx context.Context, span trace.Span, req request) context.Context {
-	if named, ok := g.framework.nameOf(req); ok {
-		setObject(span, named.Namespace, named.Name)
+func (g *Gate[request]) describeReconcile(ctx context.Context, span trace.Span, req request) context.Context {
+	if named, ok := g.framework.NameOf(req); ok {
+		telemetry.SetObject(span, named.Namespace, named.Name)
 	} else if name, ok := any(req).(toolscache.ObjectName); ok {
-		setObject(span, name.Namespace, name.Name)
-	} else if text, ok := textOf(req); ok {
-		setObject(span, "", text)
+		telemetry.SetObject(span, name.Namespace, name.Name)
+	} else if text, ok := telemetry.TextOf(req); ok {
+		telemetry.SetObject(span, "", text)
 	}
 	ids := span.SpanContext()
-	logger := loggerFrom(ctx).WithValues("trace_id", ids.TraceID().String(), "span_id", ids.SpanID().String())
+	logger := telemetry.LoggerFrom(ctx).WithValues("trace_id", ids.TraceID().String(), "span_id", ids.SpanID().String())
 	return logr.NewContext(ctx, logger)
 }
 
@@ -44,7 +47,7 @@ func setOutcome(span trace.Span, outcome string, err error) {
 	}
 	span.SetAttributes(attribute.String("stalewatch.outcome", outcome))
 	if err != nil {
-		setError(span, errorType(err))
+		telemetry.SetError(span, telemetry.ErrorType(err))
 	}
 }
 
@@ -64,10 +67,10 @@ func setCorrectedReads(span trace.Span, count int64) {
 	}
 }
 
-func setStale(ctx context.Context, scopes []*scope) {
+func setStale(ctx context.Context, scopes []*apiserver.Scope) {
 	var names []string
 	for _, scope := range scopes {
-		names = append(names, resourceName(scope.GroupVersionResource))
+		names = append(names, apiserver.ResourceName(scope.GroupVersionResource))
 	}
 	if len(names) > 0 {
 		trace.SpanFromContext(ctx).SetAttributes(attribute.StringSlice("stalewatch.stale", names))

@@ -1,31 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
-import "context"
+import (
+	"context"
+
+	"stalewatch.dev/go/stalewatch/internal/coverage"
+)
 
 // stop is for the end of the gate's controller.
-func (g *gate[request]) stop() {
+func (g *Gate[request]) stop() {
 	g.end()
 	g.dropRequeues()
 	g.releaseResources()
 }
 
 // stopWithManager is for a gate without a queue, which can't tell when its controller ends. cluster may be nil.
-func (g *gate[request]) stopWithManager(cluster *cluster) {
+func (g *Gate[request]) stopWithManager(cluster *coverage.Cluster) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.queue == nil && cluster != nil {
-		context.AfterFunc(cluster.lifetime, g.stop)
+		context.AfterFunc(cluster.Lifetime, g.stop)
 	}
 }
 
 // dropRequeues counts the requeues that will never fire.
-func (g *gate[request]) dropRequeues() {
+func (g *Gate[request]) dropRequeues() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for req, state := range g.objects {
-		g.intervals.drop(state.requeue)
+		g.intervals.Drop(state.requeue)
 		state.requeue = nil
 		g.prune(req, state)
 	}
@@ -33,16 +37,16 @@ func (g *gate[request]) dropRequeues() {
 
 // releaseResources ends the timers and gauges that refer to the gate, and through its reconciler to a whole cache. A
 // reconcile that outlasts the controller may bring them back, so it calls this again.
-func (g *gate[request]) releaseResources() {
+func (g *Gate[request]) releaseResources() {
 	g.running.stop()
-	g.causes.loops.stop()
-	g.resyncs.unexport(g.name)
+	g.Causes.Loops.Stop()
+	g.resyncs.Unexport(g.Name)
 	if home := g.cluster.Load(); home != nil {
-		home.removeController(g.name, g)
+		home.RemoveController(g.Name, g)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for resource := range g.written {
-		longestWaits.CompareAndDelete(waitKey{g.name, resource}, g)
+		longestWaits.CompareAndDelete(waitKey{g.Name, resource}, g)
 	}
 }

@@ -1,16 +1,20 @@
-package stalewatch
+package gating
 
 import (
 	"context"
 	"sync/atomic"
 	"testing"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestNoTimerOutlivesAGate(t *testing.T) {
 	idle := idleGate("timers")
-	_, _ = idle.run(context.Background(), "owner", func(context.Context) (gateResult, error) { return gateResult{}, nil })
-	idle.causes.loops.proceed(context.Background(), "owner", &scope{}, currentMoment())
-	hasLoops := pointerAt[atomic.Bool](&idle.causes.loops, "isActive")
+	_, _ = idle.Run(context.Background(), "owner", func(context.Context) (Result, error) { return Result{}, nil })
+	idle.Causes.Loops.Proceed(context.Background(), "owner", &apiserver.Scope{}, clock.Now())
+	hasLoops := testkit.PointerAt[atomic.Bool](&idle.Causes.Loops, "isActive")
 	if idle.running.timer == nil || !hasLoops.Load() {
 		t.Fatal("a running gate lacks a timer")
 	}

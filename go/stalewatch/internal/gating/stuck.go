@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"slices"
 	"sync"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // stuckAfter is the same limit as in tune and the TypeScript library.
 const stuckAfter = 5 * time.Minute
 
 type runningReconcile struct {
-	run      *run
-	since    moment
+	run      *ownwrites.Run
+	since    clock.Moment
 	isLogged bool
 }
 
@@ -29,7 +33,7 @@ type runningReconciles struct {
 	timer *time.Timer
 }
 
-func (r *runningReconciles) add(started *run, now moment) {
+func (r *runningReconciles) add(started *ownwrites.Run, now clock.Moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.all = append(r.all, runningReconcile{run: started, since: now})
@@ -38,7 +42,7 @@ func (r *runningReconciles) add(started *run, now moment) {
 	}
 }
 
-func (r *runningReconciles) remove(ended *run) {
+func (r *runningReconciles) remove(ended *ownwrites.Run) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for at, each := range r.all {
@@ -62,14 +66,14 @@ func (r *runningReconciles) stop() {
 }
 
 func (r *runningReconciles) check() {
-	now := currentMoment()
+	now := clock.Now()
 	// The logger that controller-runtime gives to a reconcile names its object.
 	for _, each := range r.takeStuck(now) {
-		loggerFrom(each.run).Error(nil, "Reconcile is stuck", "for", (now - each.since).Round(time.Second).String())
+		telemetry.LoggerFrom(each.run).Error(nil, "Reconcile is stuck", "for", (now - each.since).Round(time.Second).String())
 	}
 }
 
-func (r *runningReconciles) takeStuck(now moment) (stuck []runningReconcile) {
+func (r *runningReconciles) takeStuck(now clock.Moment) (stuck []runningReconcile) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	oldest := now
@@ -88,7 +92,7 @@ func (r *runningReconciles) takeStuck(now moment) (stuck []runningReconcile) {
 	return stuck
 }
 
-func (r *runningReconciles) longest(now moment) (longest time.Duration) {
+func (r *runningReconciles) longest(now clock.Moment) (longest time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, each := range r.all {

@@ -1,4 +1,4 @@
-package stalewatch
+package gating
 
 import (
 	"context"
@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/ownwrites"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAGateShowsItsLongestReconcileEvenAfterLoggingIt(t *testing.T) {
 	running := &runningReconciles{limit: time.Hour}
-	hung := &run{Context: context.Background()}
+	hung := &ownwrites.Run{Context: context.Background()}
 	running.add(hung, 0)
 	if logged := len(running.takeStuck(2*time.Hour)) + len(running.takeStuck(3*time.Hour)); logged != 1 || running.longest(3*time.Hour) != 3*time.Hour {
 		t.Errorf("it's logged %d times, and the longest is %v", logged, running.longest(3*time.Hour))
@@ -19,17 +23,17 @@ func TestAGateShowsItsLongestReconcileEvenAfterLoggingIt(t *testing.T) {
 
 func TestOnlyAStuckReconcileIsLogged(t *testing.T) {
 	t.Parallel()
-	o := &tester{T: t}
+	o := &testkit.Tester{T: t}
 	running := runningReconciles{limit: 50 * time.Millisecond}
-	begin := func(name string) *run {
-		started := &run{Context: logr.NewContext(context.Background(), o.logger().WithValues("name", name))}
-		running.add(started, currentMoment())
+	begin := func(name string) *ownwrites.Run {
+		started := &ownwrites.Run{Context: logr.NewContext(context.Background(), o.Logger().WithValues("name", name))}
+		running.add(started, clock.Now())
 		return started
 	}
 	running.remove(begin("quick-object"))
 	begin("stuck-object")
-	o.eventually("log", func() bool { return o.hasLogged("stuck-object") })
-	if o.hasLogged("quick-object") || len(running.takeStuck(currentMoment()+time.Hour)) > 0 {
+	o.Eventually("log", func() bool { return o.HasLogged("stuck-object") })
+	if o.HasLogged("quick-object") || len(running.takeStuck(clock.Now()+time.Hour)) > 0 {
 		t.Error("a reconcile that has ended is logged, or the stuck one is logged again")
 	}
 }

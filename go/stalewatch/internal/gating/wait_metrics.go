@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package gating
 
 import (
 	"sync"
@@ -8,10 +8,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 func init() {
-	addCollector(collectWaits, longestWait)
+	telemetry.AddCollector(collectWaits, telemetry.LongestWait)
 }
 
 type waitKey struct {
@@ -28,7 +30,7 @@ type waiter interface {
 
 // createWaitSeries is for the first write of a type. A histogram for each type that is only read would be a waste.
 func createWaitSeries(controller string, resource schema.GroupResource, gate waiter) {
-	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
+	telemetry.WaitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
 	longestWaits.Store(waitKey{controller, resource}, gate)
 }
 
@@ -36,6 +38,6 @@ func collectWaits(out chan<- prometheus.Metric) {
 	for key, gate := range longestWaits.Range {
 		of := key.(waitKey)
 		seconds := gate.(waiter).longestWait(of.resource).Seconds()
-		out <- gaugeValue(longestWait, seconds, of.controller, of.resource.Group, of.resource.Resource)
+		out <- telemetry.GaugeValue(telemetry.LongestWait, seconds, of.controller, of.resource.Group, of.resource.Resource)
 	}
 }

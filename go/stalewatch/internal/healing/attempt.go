@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -12,15 +12,18 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
-// call is one list or watch of an informer. client-go may need several attempts for it.
-type call struct {
-	informer *informer
+// Call is one list or watch of an informer. client-go may need several attempts for it.
+type Call struct {
+	informer *Informer
 	// lifetime ends a watch, and is nil for a list. controller-runtime 0.20 doesn't pass any context on.
 	lifetime context.Context
-	// isRenewal means that another watch is still open, so a failure says nothing about the cache.
-	isRenewal bool
+	// IsRenewal means that another watch is still open, so a failure says nothing about the cache.
+	IsRenewal bool
 	// needsNewConnection is true until the first attempt.
 	needsNewConnection atomic.Bool
 	// connection is the net.Conn of a renewal's last attempt.
@@ -29,13 +32,13 @@ type call struct {
 
 // attempt sends one request. client-go repeats a request up to ten times before the source learns of the error, which
 // can take minutes. So the failures that it repeats are noted here.
-func (c *call) attempt(request *http.Request, next http.RoundTripper) (*http.Response, error) {
+func (c *Call) attempt(request *http.Request, next http.RoundTripper) (*http.Response, error) {
 	if c.lifetime != nil {
 		ctx, cancel := context.WithCancel(request.Context())
 		context.AfterFunc(c.lifetime, cancel)
 		request = request.WithContext(ctx)
 	}
-	if c.isRenewal {
+	if c.IsRenewal {
 		if c.needsNewConnection.Swap(false) {
 			retireConnection(request, next)
 		}
@@ -43,13 +46,13 @@ func (c *call) attempt(request *http.Request, next http.RoundTripper) (*http.Res
 		return next.RoundTrip(request.WithContext(httptrace.WithClientTrace(request.Context(), trace)))
 	}
 	response, err := next.RoundTrip(request)
-	switch health := &c.informer.health; {
+	switch health := &c.informer.Health; {
 	case errors.Is(request.Context().Err(), context.Canceled):
 	case err != nil:
 		// The HTTP client wraps the error in the same way.
-		health.fail(failureOf(&url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}), time.Now())
+		health.fail(cachestate.FailureOf(&url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}), time.Now())
 	case response.StatusCode >= http.StatusTooManyRequests && response.Header.Get("Retry-After") != "":
-		health.fail(failureOf(errorOf(response)), time.Now())
+		health.fail(cachestate.FailureOf(apiserver.ErrorOf(response)), time.Now())
 	}
 	return response, err
 }
@@ -67,26 +70,26 @@ func retireConnection(request *http.Request, next http.RoundTripper) {
 	}
 }
 
-// roundTrip learns from a list or a watch which objects the informer holds, and where they come from.
-func (c *call) roundTrip(request *http.Request, through *group, next http.RoundTripper) (*http.Response, error) {
+// RoundTrip learns from a list or a watch which objects the informer holds, and where they come from.
+func (c *Call) RoundTrip(request *http.Request, through *Group, next http.RoundTripper) (*http.Response, error) {
 	sender := c.informer
 	// An informer that keeps no scope is not followed, which observeCall logs.
-	if scope, err := parseScope(request.URL, through.pathPrefix); err == nil && request.URL.Host == through.host {
-		if isFirst := sender.scope.Swap(scope) == nil; isFirst {
+	if scope, err := apiserver.ParseScope(request.URL, through.PathPrefix); err == nil && request.URL.Host == through.Host {
+		if isFirst := sender.Scope.Swap(scope) == nil; isFirst {
 			through.createCacheSeries(scope)
-			sender.onScope()
+			sender.OnScope()
 		}
 	}
 	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
-		return jsonResponse(request, http.StatusOK), nil
+		return apiserver.JSONResponse(request, http.StatusOK), nil
 	}
-	if sender.scope.Load() != nil {
+	if sender.Scope.Load() != nil {
 		request = sender.firstList.prepare(sender, request)
 	}
-	apiPath := strings.TrimPrefix(request.URL.Path, through.pathPrefix)
+	apiPath := strings.TrimPrefix(request.URL.Path, through.PathPrefix)
 	response, err := c.attempt(request, next)
 	if err == nil {
-		sender.server.Store(serverOf(answeredURL(request, response), apiPath))
+		sender.Server.Store(apiserver.ServerOf(apiserver.AnsweredURL(request, response), apiPath))
 	}
 	return response, err
 }

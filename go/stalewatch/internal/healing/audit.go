@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"cmp"
@@ -12,6 +12,11 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 const (
@@ -30,7 +35,7 @@ const (
 //
 // auditState follows a lost event from its discovery to its repair, and auditReads chooses the requests.
 type audit struct {
-	informer  *informer
+	informer  *Informer
 	isRunning atomic.Bool
 	// verifiedAt is the start of the last audit without a difference, or nil.
 	verifiedAt   atomic.Pointer[time.Time]
@@ -67,21 +72,21 @@ type suspicion struct {
 	startedAt    time.Time
 }
 
-func newAudit(audited *informer) *audit {
+func newAudit(audited *Informer) *audit {
 	return &audit{informer: audited, reads: auditReads{informer: audited}, state: auditClean}
 }
 
 // every is 0 if the informer isn't audited. It's still checked when quiet, by its version and its first object.
 func (a *audit) every() time.Duration {
-	if a.informer.isExempt || a.informer.isUnwatchable.Load() {
+	if a.informer.IsExempt || a.informer.IsUnwatchable.Load() {
 		return 0
 	}
-	return a.informer.group.auditEvery
+	return a.informer.Group.AuditEvery
 }
 
 // runIfDue is for each tick of a watch, which counts as quiet after that time.
 func (a *audit) runIfDue(ctx context.Context, quiet time.Duration, now time.Time) {
-	if a.informer.scope.Load() == nil || !a.informer.isSynced.Load() || a.isRunning.Swap(true) {
+	if a.informer.Scope.Load() == nil || !a.informer.isSynced.Load() || a.isRunning.Swap(true) {
 		return
 	}
 	work := a.plan(quiet, now)
@@ -98,7 +103,7 @@ func (a *audit) runIfDue(ctx context.Context, quiet time.Duration, now time.Time
 
 // plan returns nil if nothing is due.
 func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
-	watched := a.informer.progress.current()
+	watched := a.informer.Progress.current()
 	isQuiet := now.Sub(watched.movedAt) >= quiet
 	if a.dueAt.IsZero() {
 		a.lists = watched.lists
@@ -107,15 +112,15 @@ func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
 	if a.isWanted.Swap(false) {
 		a.mayBeRestored = true
 		// Unlike a quiet check, this can come with every tick, so even a tiny cache pays for a whole page.
-		a.auditEarly(max(pageSize, int(a.informer.objects.Load())))
+		a.auditEarly(max(pageSize, int(a.informer.Objects.Load())))
 	}
 	switch {
-	case a.informer.progress.awaitsList():
+	case a.informer.Progress.awaitsList():
 		return nil
 	case watched.lists != a.lists:
 		return func(context.Context) { a.noteList(watched.lists) }
 	case a.every() > 0 && !now.Before(a.dueAt):
-		return func(ctx context.Context) { a.run(ctx, isQuiet) }
+		return func(ctx context.Context) { a.Run(ctx, isQuiet) }
 	case isQuiet && now.Sub(a.checkedAt) >= quiet && !a.informer.isUnordered.Load():
 		a.checkedAt = now
 		return a.checkQuiet
@@ -134,7 +139,7 @@ func (a *audit) noteList(lists int) {
 		// Only an object that the list has changed was a lost event, and not one that the informer drops on purpose.
 		for _, lost := range a.suspicion.differences {
 			if stored.objects[lost.key] != lost.cached {
-				a.informer.count(missedEvents, lost.change())
+				a.informer.Count(telemetry.MissedEvents, lost.change())
 			}
 		}
 	}
@@ -143,7 +148,7 @@ func (a *audit) noteList(lists int) {
 	a.advance(onRelisted)
 }
 
-func (a *audit) run(ctx context.Context, isQuiet bool) {
+func (a *audit) Run(ctx context.Context, isQuiet bool) {
 	// A comparison that ends with a result sets another time.
 	a.wait(waitInterval)
 	var err error
@@ -161,7 +166,7 @@ func (a *audit) run(ctx context.Context, isQuiet bool) {
 		a.backoff = 0
 	case apierrors.IsTooManyRequests(err):
 		seconds, _ := apierrors.SuggestsClientDelay(err)
-		doubled := min(2*cmp.Or(a.backoff, a.informer.group.timing.secondLook), a.every())
+		doubled := min(2*cmp.Or(a.backoff, a.informer.Group.Timing.SecondLook), a.every())
 		a.backoff = max(doubled, time.Duration(seconds)*time.Second)
 		a.advance(onThrottled)
 	default:
@@ -179,12 +184,12 @@ func (a *audit) checkQuiet(ctx context.Context) {
 // countFailure is all that an error leads to, because it proves nothing about the cache.
 func (a *audit) countFailure(err error) {
 	if err != nil && !errors.Is(err, errNotComparable) {
-		a.informer.count(listFailures, failureOf(err).label, purposeHead)
+		a.informer.Count(telemetry.ListFailures, cachestate.FailureOf(err).Label, purposeHead)
 	}
 }
 
 func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comparison, error)) error {
-	progress := &a.informer.progress
+	progress := &a.informer.Progress
 	before := progress.current()
 	startedAt := time.Now()
 	stored, err := a.informer.contents()
@@ -195,9 +200,9 @@ func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comp
 	if err != nil || found.listVersion == 0 || progress.current().lists != before.lists {
 		return err
 	}
-	watched := parseVersion(before.version)
+	watched := apiserver.ParseVersion(before.version)
 	if !stored.isUnordered && found.isLatest && found.listVersion < max(watched, stored.written) {
-		a.informer.overlay.dropUndone(found.listVersion, momentOf(startedAt))
+		a.informer.Overlay.DropUndone(found.listVersion, clock.Of(startedAt))
 		progress.noteCheck(before, true, false, time.Now())
 		return nil
 	}
@@ -216,7 +221,7 @@ func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comp
 
 func (a *audit) showsLag(found difference) bool {
 	switch {
-	case found.isLost || a.informer.isExempt:
+	case found.isLost || a.informer.IsExempt:
 		return false
 	case a.state == auditUnverified:
 		// Behind a filter, only an object that the store holds is sure to get its events.
@@ -279,7 +284,7 @@ func (a *audit) lookAgain(ctx context.Context) error {
 	}
 	for _, suspect := range remaining[:min(len(remaining), confirmedObjects)] {
 		found, err := a.reads.readOne(ctx, stored, suspect.key)
-		if err != nil || a.informer.progress.current().lists != a.lists {
+		if err != nil || a.informer.Progress.current().lists != a.lists {
 			return err
 		}
 		confirms := func(each difference) bool {
@@ -300,18 +305,18 @@ func (a *audit) lookAgain(ctx context.Context) error {
 }
 
 func (a *audit) verify() {
-	if found := a.suspicion; !found.isListBehind && !a.informer.progress.isBehind() && !a.informer.isUnordered.Load() {
+	if found := a.suspicion; !found.isListBehind && !a.informer.Progress.isBehind() && !a.informer.isUnordered.Load() {
 		a.verifiedAt.Store(&found.startedAt)
 	}
 }
 
-// settles returns true once the store deserves more trust than an entry of the overlay that disagrees with it. Until
+// Settles returns true once the store deserves more trust than an entry of the overlay that disagrees with it. Until
 // then, it asks for an audit. One that finds a lost event leads to a relist, which ends the entry too.
-func (a *audit) settles(doubtedAt, now moment) bool {
+func (a *audit) Settles(doubtedAt, now clock.Moment) bool {
 	if a.every() == 0 || a.isUnverified.Load() {
 		return now-doubtedAt >= doubtHolds
 	}
-	if verified := a.verifiedAt.Load(); verified != nil && momentOf(*verified) > doubtedAt {
+	if verified := a.verifiedAt.Load(); verified != nil && clock.Of(*verified) > doubtedAt {
 		return true
 	}
 	a.isWanted.Store(true)
@@ -343,9 +348,9 @@ func (a *audit) enter(state auditState) {
 	if state != auditRepairing && state != auditUnverified {
 		return
 	}
-	a.informer.progress.noteLost(state == auditRepairing)
+	a.informer.Progress.noteLost(state == auditRepairing)
 	lost := a.suspicion.differences
-	logger := a.informer.logger().WithValues("object", lost[0].key, "objects", len(lost))
+	logger := a.informer.Logger().WithValues("object", lost[0].key, "objects", len(lost))
 	if state == auditRepairing {
 		logger.Error(nil, "Cache has lost an event")
 		return
@@ -360,7 +365,7 @@ func (a *audit) wait(wait auditWait) {
 	switch now := time.Now(); wait {
 	case waitUnchanged:
 	case waitSecondLook:
-		a.dueAt = now.Add(a.informer.group.timing.secondLook)
+		a.dueAt = now.Add(a.informer.Group.Timing.SecondLook)
 	case waitBackoff:
 		a.dueAt = now.Add(a.backoff + rand.N(a.backoff/2+1))
 	case waitHalfInterval:

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 // therefore compare the watch cache's version with etcd's, and go to etcd only if it's behind. Before Kubernetes 1.31
 // that is normal for an idle type, so those reads are rationed too.
 type auditReads struct {
-	informer *informer
+	informer *Informer
 	// etcdAllowedAt is when the last filtered read from etcd has been paid off.
 	etcdAllowedAt time.Time
 }
@@ -53,7 +55,7 @@ func (r *auditReads) readSample(ctx context.Context, stored contents, isAudited 
 	if isAudited {
 		firstPage = checkedObjects
 	}
-	if !r.informer.scope.Load().isFiltered() {
+	if !r.informer.Scope.Load().IsFiltered() {
 		return r.read(ctx, stored, listing{from: fromLatest, firstPage: firstPage})
 	}
 	head, isWatchCacheCurrent, err := r.readVersions(ctx, stored)
@@ -81,7 +83,7 @@ func (r *auditReads) readOne(ctx context.Context, stored contents, key string) (
 	}
 	for _, with := range attempts {
 		found, err = r.informer.compare(ctx, stored, with)
-		if err == nil || !failureOf(err).refusesListing() {
+		if err == nil || !cachestate.FailureOf(err).RefusesListing() {
 			break
 		}
 	}
@@ -90,7 +92,7 @@ func (r *auditReads) readOne(ctx context.Context, stored contents, key string) (
 
 // hasWatchCache is false for a type such as Events, which never gets a bookmark. All of its lists come from etcd.
 func (r *auditReads) hasWatchCache() bool {
-	return r.informer.source.sendsBookmarks.Load()
+	return r.informer.Source.sendsBookmarks.Load()
 }
 
 func (r *auditReads) mayReadEtcd() bool {
@@ -99,7 +101,7 @@ func (r *auditReads) mayReadEtcd() bool {
 
 func (r *auditReads) read(ctx context.Context, stored contents, with listing) (comparison, error) {
 	var scanned int
-	if r.informer.scope.Load().isFiltered() && (with.from != fromWatchCache || !r.hasWatchCache()) {
+	if r.informer.Scope.Load().IsFiltered() && (with.from != fromWatchCache || !r.hasWatchCache()) {
 		var err error
 		if scanned, err = r.informer.countWithoutSelectors(ctx); err != nil {
 			return comparison{}, err

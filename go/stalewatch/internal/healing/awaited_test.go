@@ -1,4 +1,4 @@
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -14,7 +14,7 @@ func TestAttemptsCountAsAWaitOnlyIfTheyKeepComing(t *testing.T) {
 		now := time.Now()
 		key := awaitedType{cache: "attempts"}
 		set := awaitedTypeSet{attempts: map[awaitedType]attempts{key: {firstAt: now.Add(-time.Hour), lastAt: now.Add(-gap)}}}
-		set.noteAttempt(context.Background(), &group{name: key.cache}, key.kind, &meta.NoKindMatchError{})
+		set.NoteAttempt(context.Background(), &Group{Name: key.cache}, key.kind, &meta.NoKindMatchError{})
 		if isReported := slices.Contains(set.overdue(now), [4]string{key.cache}); isReported != expected {
 			t.Errorf("with attempts every %v, the type is reported: %v", gap, isReported)
 		}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -9,18 +9,20 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 // retryGap allows for one lost attempt of a controller's source, which asks for its informer every 10 seconds.
 const retryGap = 25 * time.Second
 
-// awaitedTypes has the types that a controller wants to watch, but that the API server doesn't serve.
+// AwaitedTypes has the types that a controller wants to watch, but that the API server doesn't serve.
 //
 // If a CRD is missing at start-up, controller-runtime never creates an informer for it, so there is no watch to report.
 // The controller's source just keeps asking the cache for one. A program that only probes for an optional CRD gets the
 // same error, but asks rarely, or from a reconcile, or doesn't ask for an informer at all. So a type counts as awaited
 // while the attempts keep coming, and is forgotten when one succeeds, when they stop, or when their context ends.
-var awaitedTypes = awaitedTypeSet{attempts: map[awaitedType]attempts{}}
+var AwaitedTypes = awaitedTypeSet{attempts: map[awaitedType]attempts{}}
 
 type awaitedTypeSet struct {
 	mu       sync.Mutex
@@ -49,9 +51,9 @@ func (a attempts) haveEnded(now time.Time) bool {
 	}
 }
 
-// noteAttempt is not for one that has failed in a reconcile.
-func (s *awaitedTypeSet) noteAttempt(ctx context.Context, of *group, kind schema.GroupVersionKind, err error) {
-	key := awaitedType{of.name, kind}
+// NoteAttempt is not for one that has failed in a reconcile.
+func (s *awaitedTypeSet) NoteAttempt(ctx context.Context, of *Group, kind schema.GroupVersionKind, err error) {
+	key := awaitedType{of.Name, kind}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err == nil {
@@ -78,7 +80,7 @@ func (s *awaitedTypeSet) overdue(now time.Time) [][4]string {
 	for key, each := range s.attempts {
 		if each.haveEnded(now) {
 			delete(s.attempts, key)
-		} else if now.Sub(each.firstAt) > stalledAfter {
+		} else if now.Sub(each.firstAt) > cachestate.StalledAfter {
 			resource, _ := meta.UnsafeGuessKindToResource(key.kind)
 			found = append(found, [4]string{key.cache, resource.Group, resource.Version, resource.Resource})
 		}

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"math"
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
 )
 
 // maxMarks bounds the memory of a blocked store. With fewer marks, the backlog only seems shorter than it is.
@@ -83,27 +85,27 @@ type pressure struct {
 	// The informer's mutex guards the other fields. start is the last poll at which the watch was still free.
 	start    sample
 	last     sample
-	waitedAt moment
+	waitedAt clock.Moment
 }
 
 // sample is for how long the watch had waited up to a poll.
 type sample struct {
-	at     moment
+	at     clock.Moment
 	waited time.Duration
 }
 
-func (p *pressure) beginWait(now moment) {
+func (p *pressure) beginWait(now clock.Moment) {
 	p.waitingSince.Store(int64(now))
 }
 
-func (p *pressure) endWait(now moment) {
+func (p *pressure) endWait(now clock.Moment) {
 	p.total.Add(int64(now) - p.waitingSince.Swap(0))
 }
 
 // advance lets the pressure last while the watch waits most of the time.
-func (p *pressure) advance(now moment) {
+func (p *pressure) advance(now clock.Moment) {
 	current := sample{at: now, waited: time.Duration(p.total.Load())}
-	if since := moment(p.waitingSince.Load()); since != 0 {
+	if since := clock.Moment(p.waitingSince.Load()); since != 0 {
 		current.waited += now - since
 	}
 	if current.shareSince(p.last) >= 0.1 {

@@ -1,4 +1,4 @@
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -9,15 +9,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAStoreBehindItsWatchHasItsOwnReason(t *testing.T) {
 	for name, each := range map[string]struct {
 		stored, handled, expected string
 	}{
-		"a store that is behind":          {"11", "", reasonBacklog},
+		"a store that is behind":          {"11", "", cachestate.ReasonBacklog},
 		"a store that has caught up":      {"20", "", ""},
-		"a handler with earlier changes":  {"", "11", reasonBacklog},
+		"a handler with earlier changes":  {"", "11", cachestate.ReasonBacklog},
 		"a handler with the last change":  {"", "20", ""},
 		"a handler that has nothing left": {"", "", ""},
 	} {
@@ -25,12 +29,12 @@ func TestAStoreBehindItsWatchHasItsOwnReason(t *testing.T) {
 			idle := idleInformer()
 			idle.isSynced.Store(true)
 			now := time.Now()
-			idle.progress.noteEvent(watch.Added, "20", now)
-			for _, after := range []time.Duration{0, lagBudget, time.Second} {
+			idle.Progress.NoteEvent(watch.Added, "20", now)
+			for _, after := range []time.Duration{0, cachestate.LagBudget, time.Second} {
 				requireReason(t, idle, now, "")
 				now = now.Add(after)
 				if each.handled != "" {
-					idle.onAdd(withVersion("b", each.handled), false)
+					idle.onAdd(testkit.WithVersion("b", each.handled), false)
 				}
 				idle.advance(snapshot{watched: "20", stored: each.stored}, now)
 			}
@@ -40,13 +44,13 @@ func TestAStoreBehindItsWatchHasItsOwnReason(t *testing.T) {
 }
 
 func TestAWatchThatMostlyWaitsForItsInformerShowsABacklog(t *testing.T) {
-	for waits, expected := range map[time.Duration]string{950 * time.Millisecond: reasonBacklog, 500 * time.Millisecond: ""} {
+	for waits, expected := range map[time.Duration]string{950 * time.Millisecond: cachestate.ReasonBacklog, 500 * time.Millisecond: ""} {
 		idle := idleInformer()
 		idle.isSynced.Store(true)
 		now := time.Now()
 		for range 35 {
-			idle.pressure.beginWait(momentOf(now))
-			idle.pressure.endWait(momentOf(now.Add(waits)))
+			idle.pressure.beginWait(clock.Of(now))
+			idle.pressure.endWait(clock.Of(now.Add(waits)))
 			now = now.Add(time.Second)
 			idle.advance(snapshot{}, now)
 		}
@@ -68,11 +72,11 @@ func TestAStoreBehindItsWatchIsNotRelisted(t *testing.T) {
 		now := time.Now()
 		planned := idleSource(now, nil).planWatch(metav1.ListOptions{}, now)
 		planned.out = make(chan watch.Event, 1)
-		planned.informer.audit.isRunning.Store(true)
+		planned.informer.Audit.isRunning.Store(true)
 		idle := planned.informer
 		idle.isSynced.Store(true)
-		idle.writes.(*fakeWrites).missingSince = time.Now()
-		later := time.Now().Add(stalledAfter)
+		idle.Writes.(*fakeWrites).missingSince = time.Now()
+		later := time.Now().Add(cachestate.StalledAfter)
 		idle.advance(snapshot{watched: watched, stored: "10"}, now)
 		idle.advance(snapshot{watched: watched, stored: "10"}, later)
 		if actual := planned.relist(context.Background(), later); actual != expected {
@@ -92,25 +96,25 @@ func TestARemovedHandlerIsForgotten(t *testing.T) {
 
 func TestRemovalsAreForgottenOnceTheVersionCoversThem(t *testing.T) {
 	idle := idleInformer()
-	idle.onRemoval(withVersion("a", "11", "gold"))
+	idle.onRemoval(testkit.WithVersion("a", "11", "gold"))
 	idle.advance(snapshot{watched: "11"}, time.Now())
 	idle.advance(snapshot{watched: "11"}, time.Now())
-	if view := idle.view("a", 0); view.removed.version != 0 || view.reached != 11 {
+	if view := idle.View("a", 0); view.Removed.Version != 0 || view.Reached != 11 {
 		t.Errorf("the view is %+v", view)
 	}
 }
 
 func TestAStoreWithoutAVersionHasNotReachedItsWatchWhileItWorksOffItsQueue(t *testing.T) {
 	idle := idleInformer()
-	idle.progress.noteEvent(watch.Added, "20", time.Now())
+	idle.Progress.NoteEvent(watch.Added, "20", time.Now())
 	for _, handled := range []string{"11", "12", "13", "21"} {
-		if idle.view("a", 0).reached >= 20 {
+		if idle.View("a", 0).Reached >= 20 {
 			t.Fatal("it has reached the watch before", handled)
 		}
-		idle.onAdd(withVersion("b", handled), false)
+		idle.onAdd(testkit.WithVersion("b", handled), false)
 		idle.advance(snapshot{watched: "20"}, time.Now())
 	}
-	if idle.view("a", 0).reached != 20 {
+	if idle.View("a", 0).Reached != 20 {
 		t.Error("the store has passed that version")
 	}
 }

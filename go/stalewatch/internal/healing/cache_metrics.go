@@ -1,35 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 func init() {
-	addCollector(collectLag, missingSeconds, lateSeconds)
-	addCollector(collectVersions, cacheVersion, scopeInfo)
-	addCollector(collectStates, cacheState, staleInfo)
-	addCollector(collectAudits, verifiedAt, unverified)
-	addCollector(collectObjects, cacheObjects)
+	telemetry.AddCollector(collectLag, telemetry.MissingSeconds, telemetry.LateSeconds)
+	telemetry.AddCollector(collectVersions, telemetry.CacheVersion, telemetry.ScopeInfo)
+	telemetry.AddCollector(collectStates, telemetry.CacheState, telemetry.StaleInfo)
+	telemetry.AddCollector(collectAudits, telemetry.VerifiedAt, telemetry.Unverified)
+	telemetry.AddCollector(collectObjects, telemetry.CacheObjects)
 }
 
 // runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in
 // several namespaces, or also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
-func runningCaches(yield func(*informer, []string) bool) {
+func runningCaches(yield func(*Informer, []string) bool) {
 	taken := map[[4]string]bool{}
-	for _, each := range allInformers.list() {
-		scope := each.scope.Load()
+	for _, each := range AllInformers.List() {
+		scope := each.Scope.Load()
 		// A stopped informer would look like a dead watch until its next poll.
-		if scope == nil || each.isDormant.Load() || each.lookUnlessIdle().isStopped {
+		if scope == nil || each.IsDormant.Load() || each.lookUnlessIdle().isStopped {
 			continue
 		}
-		labels := [4]string{each.group.name, scope.Group, scope.Version, scope.Resource}
+		labels := [4]string{each.Group.Name, scope.Group, scope.Version, scope.Resource}
 		for number := 2; taken[labels]; number++ {
-			labels[0] = fmt.Sprintf("%s-%d", each.group.name, number)
+			labels[0] = fmt.Sprintf("%s-%d", each.Group.Name, number)
 		}
 		taken[labels] = true
 		if !yield(each, labels[:]) {
@@ -40,9 +44,9 @@ func runningCaches(yield func(*informer, []string) bool) {
 
 func collectLag(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		if lag := each.lag(time.Now()); lag.hasWrites {
-			out <- gaugeValue(missingSeconds, lag.missing.Seconds(), labels...)
-			out <- gaugeValue(lateSeconds, lag.late.Seconds(), labels...)
+		if lag := each.Lag(time.Now()); lag.HasWrites {
+			out <- telemetry.GaugeValue(telemetry.MissingSeconds, lag.Missing.Seconds(), labels...)
+			out <- telemetry.GaugeValue(telemetry.LateSeconds, lag.Late.Seconds(), labels...)
 		}
 	}
 }
@@ -51,23 +55,23 @@ func collectStates(out chan<- prometheus.Metric) {
 	running := map[[4]string]bool{}
 	for each, labels := range runningCaches {
 		running[[4]string(labels)] = true
-		state, reason := each.evidence(time.Now()).decide()
+		state, reason := each.Evidence(time.Now()).Decide()
 		collectState(out, labels, state, reason)
 	}
-	for _, labels := range awaitedTypes.overdue(time.Now()) {
+	for _, labels := range AwaitedTypes.overdue(time.Now()) {
 		if !running[labels] {
 			running[labels] = true
-			collectState(out, labels[:], stateNeverSynced, reasonNotServed)
+			collectState(out, labels[:], cachestate.StateNeverSynced, cachestate.ReasonNotServed)
 		}
 	}
 }
 
 func collectState(out chan<- prometheus.Metric, labels []string, current, reason string) {
-	if current != stateOK {
-		out <- gaugeValue(staleInfo, 1, append(labels, current, reason)...)
+	if current != cachestate.StateOK {
+		out <- telemetry.GaugeValue(telemetry.StaleInfo, 1, append(labels, current, reason)...)
 	}
-	for _, state := range cacheStates {
-		out <- gaugeValue(cacheState, oneIf(state == current), append(labels, state)...)
+	for _, state := range cachestate.CacheStates {
+		out <- telemetry.GaugeValue(telemetry.CacheState, oneIf(state == current), append(labels, state)...)
 	}
 }
 
@@ -80,25 +84,25 @@ func oneIf(isTrue bool) float64 {
 
 func collectAudits(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		if at := each.audit.verifiedAt.Load(); at != nil {
-			out <- gaugeValue(verifiedAt, float64(at.UnixMilli())/1000, labels...)
+		if at := each.Audit.verifiedAt.Load(); at != nil {
+			out <- telemetry.GaugeValue(telemetry.VerifiedAt, float64(at.UnixMilli())/1000, labels...)
 		}
-		if each.audit.every() > 0 {
-			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load() || each.isUnordered.Load()), labels...)
+		if each.Audit.every() > 0 {
+			out <- telemetry.GaugeValue(telemetry.Unverified, oneIf(each.Audit.isUnverified.Load() || each.isUnordered.Load()), labels...)
 		}
 	}
 }
 
 func collectObjects(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		out <- gaugeValue(cacheObjects, float64(each.objects.Load()), labels...)
+		out <- telemetry.GaugeValue(telemetry.CacheObjects, float64(each.Objects.Load()), labels...)
 	}
 }
 
 func collectVersions(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
 		// The sidecar would compare the version with those of the manager's cluster.
-		if each.group.isRemote() {
+		if each.Group.isRemote() {
 			continue
 		}
 		// runningCaches has just looked.
@@ -108,11 +112,11 @@ func collectVersions(out chan<- prometheus.Metric) {
 			version = seen.watched
 		}
 		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.
-		if number := parseVersion(version); number > 0 || version == "" {
-			out <- gaugeValue(cacheVersion, float64(number%1e15), labels...)
+		if number := apiserver.ParseVersion(version); number > 0 || version == "" {
+			out <- telemetry.GaugeValue(telemetry.CacheVersion, float64(number%1e15), labels...)
 		}
-		scope := each.scope.Load()
-		labels = append(labels, scope.namespace, scope.labels.String(), scope.fields.String())
-		out <- gaugeValue(scopeInfo, 1, labels...)
+		scope := each.Scope.Load()
+		labels = append(labels, scope.Namespace, scope.Labels.String(), scope.Fields.String())
+		out <- telemetry.GaugeValue(telemetry.ScopeInfo, 1, labels...)
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"cmp"
@@ -13,6 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/flowcontrol"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/locks"
 )
 
 const pageSize = 500
@@ -100,30 +103,30 @@ type contents struct {
 // presentVersion stands in for versions that have no order, so that only keys can differ.
 const presentVersion = 1
 
-func (i *informer) contents() (contents, error) {
-	found := contents{removed: map[string]bool{}, written: i.overlay.highestVersion(), isUnordered: i.isUnordered.Load()}
+func (i *Informer) contents() (contents, error) {
+	found := contents{removed: map[string]bool{}, written: i.Overlay.HighestVersion(), isUnordered: i.isUnordered.Load()}
 	i.addRemovals(found)
 	// The version comes first, so that each object is at least as new.
-	entry, hasVersion := i.readStore("", readLimit)
+	entry, hasVersion := i.readStore("", locks.ReadLimit)
 	i.mu.Lock()
 	found.version = i.reached(entry.version)
 	i.mu.Unlock()
 	if found.isUnordered {
 		found.version = presentVersion
-	} else if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
+	} else if !hasVersion || found.version == 0 || !i.Progress.isAfterList(found.version) {
 		return found, errNotComparable
 	}
-	items, hasItems := i.items()
+	items, hasItems := i.Items()
 	if !hasItems {
 		return found, errNotComparable
 	}
 	found.objects = make(map[string]uint64, len(items))
 	for _, item := range items {
 		if object, ok := item.(metav1.Object); ok && found.isUnordered {
-			found.objects[keyOf(object)] = presentVersion
+			found.objects[apiserver.KeyOf(object)] = presentVersion
 		} else if ok {
 			// A Transform may have removed the object's version.
-			found.objects[keyOf(object)] = cmp.Or(versionOf(object), found.version)
+			found.objects[apiserver.KeyOf(object)] = cmp.Or(apiserver.VersionOf(object), found.version)
 		}
 	}
 	return found, nil
@@ -131,19 +134,19 @@ func (i *informer) contents() (contents, error) {
 
 // addRemovals excuses the objects that have left the store after its version was read. The event handler learns of
 // each a moment later, and forgets it after two polls.
-func (i *informer) addRemovals(to contents) {
+func (i *Informer) addRemovals(to contents) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	for _, removals := range []map[string]removal{i.removals, i.olderRemovals} {
+	for _, removals := range []map[string]Removal{i.removals, i.olderRemovals} {
 		for key := range removals {
 			to.removed[key] = true
 		}
 	}
 }
 
-func (i *informer) compare(ctx context.Context, stored contents, with listing) (comparison, error) {
+func (i *Informer) compare(ctx context.Context, stored contents, with listing) (comparison, error) {
 	found := comparison{storeVersion: stored.version, isLatest: with.from == fromLatest}
-	listed, options := with.request(i.scope.Load(), stored.version)
+	listed, options := with.request(i.Scope.Load(), stored.version)
 	unlisted := maps.Clone(stored.objects)
 	maps.DeleteFunc(unlisted, func(key string, _ uint64) bool { return !with.includes(key) })
 	for !found.isComplete {
@@ -152,13 +155,13 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 		if err := pageRate.Wait(ctx); err != nil || i.isStopped.Load() {
 			return found, errNotComparable
 		}
-		page, err := i.group.listVersions(ctx, listed, options)
+		page, err := i.Group.ListVersions(ctx, listed, options)
 		if err != nil {
 			return found, err
 		}
 		i.addRemovals(stored)
-		found.cost += len(page.objects)
-		maps.DeleteFunc(page.objects, func(key string, _ uint64) bool { return !with.includes(key) })
+		found.cost += len(page.Objects)
+		maps.DeleteFunc(page.Objects, func(key string, _ uint64) bool { return !with.includes(key) })
 		if stored.isUnordered {
 			keepOnlyKeys(&page)
 		}
@@ -173,10 +176,10 @@ func (i *informer) compare(ctx context.Context, stored contents, with listing) (
 	return found, nil
 }
 
-func keepOnlyKeys(page *versionList) {
+func keepOnlyKeys(page *apiserver.VersionList) {
 	page.ResourceVersion = strconv.Itoa(presentVersion)
-	for key := range page.objects {
-		page.objects[key] = presentVersion
+	for key := range page.Objects {
+		page.Objects[key] = presentVersion
 	}
 }
 
@@ -195,12 +198,12 @@ func (l listing) includes(key string) bool {
 	return l.key == "" || l.key == key
 }
 
-func (l listing) request(whole *scope, storeVersion uint64) (*scope, metav1.ListOptions) {
+func (l listing) request(whole *apiserver.Scope, storeVersion uint64) (*apiserver.Scope, metav1.ListOptions) {
 	options := metav1.ListOptions{Limit: int64(cmp.Or(l.firstPage, pageSize))}
 	switch l.from {
 	case fromLatest:
 	case fromWatchCache:
-		options.ResourceVersion = anyVersion
+		options.ResourceVersion = apiserver.AnyVersion
 	case fromExact:
 		options.ResourceVersion = strconv.FormatUint(storeVersion, 10)
 		options.ResourceVersionMatch = metav1.ResourceVersionMatchExact
@@ -209,15 +212,15 @@ func (l listing) request(whole *scope, storeVersion uint64) (*scope, metav1.List
 		return whole, options
 	}
 	name, _ := toolscache.ParseObjectName(l.key)
-	narrowed := *whole.with(nameField, name.Name)
-	narrowed.namespace = cmp.Or(whole.namespace, name.Namespace)
+	narrowed := *whole.With(apiserver.NameField, name.Name)
+	narrowed.Namespace = cmp.Or(whole.Namespace, name.Namespace)
 	return &narrowed, options
 }
 
 // addPage removes the listed objects from unlisted. After the last page, it adds those that remain.
-func (c *comparison) addPage(page versionList, stored contents, unlisted map[string]uint64) {
-	c.listVersion = parseVersion(page.ResourceVersion)
-	for key, listed := range page.objects {
+func (c *comparison) addPage(page apiserver.VersionList, stored contents, unlisted map[string]uint64) {
+	c.listVersion = apiserver.ParseVersion(page.ResourceVersion)
+	for key, listed := range page.Objects {
 		cached := stored.objects[key]
 		delete(unlisted, key)
 		c.isListBehind = c.isListBehind || (cached > listed && cached <= stored.version)

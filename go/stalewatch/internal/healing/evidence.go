@@ -1,68 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"errors"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
-func (i *informer) evidence(now time.Time) evidence {
-	found := evidence{cacheLag: i.lag(now), handling: time.Duration(i.handlers.longestCall.Load())}
+func (i *Informer) Evidence(now time.Time) cachestate.Evidence {
+	found := cachestate.Evidence{CacheLag: i.Lag(now), Handling: time.Duration(i.Handlers.longestCall.Load())}
 	// Without a watch, it's normal for a write to be missing until the next list.
-	if i.isUnwatchable.Load() {
-		found.missing, found.late = 0, 0
+	if i.IsUnwatchable.Load() {
+		found.Missing, found.Late = 0, 0
 	}
-	i.health.addTo(&found, now)
-	i.progress.addTo(&found, now)
-	if blocked := i.storeLock.blockedFor(now); blocked >= stalledAfter {
-		found.failure = reasonStopped
-		found.failing = blocked
+	i.Health.addTo(&found, now)
+	i.Progress.addTo(&found, now)
+	if blocked := i.storeLock.BlockedFor(now); blocked >= cachestate.StalledAfter {
+		found.Failure = cachestate.ReasonStopped
+		found.Failing = blocked
 	}
-	if found.running > stalledAfter && !i.hasSynced() {
-		found.unsynced = found.running
-		found.failure = i.health.lastReason()
+	if found.Running > cachestate.StalledAfter && !i.hasSynced() {
+		found.Unsynced = found.Running
+		found.Failure = i.Health.lastReason()
 	}
 	return found
 }
 
 // logState writes one line for each change of the reason. Only poll calls it.
-func (i *informer) logState(now time.Time) {
-	found := i.evidence(now)
-	state, reason := found.decide()
-	scope := i.scope.Load()
-	if reason == i.loggedReason || scope == nil || i.isStopped.Load() || i.isDormant.Load() {
+func (i *Informer) logState(now time.Time) {
+	found := i.Evidence(now)
+	state, reason := found.Decide()
+	scope := i.Scope.Load()
+	if reason == i.loggedReason || scope == nil || i.isStopped.Load() || i.IsDormant.Load() {
 		return
 	}
 	i.loggedReason = reason
-	logger := i.logger()
-	if state == stateOK {
+	logger := i.Logger()
+	if state == cachestate.StateOK {
 		logger.Info("Cache has recovered")
 		return
 	}
 	var err error
 	// The error of a decoder or of the storage can quote the object.
-	if found.message != "" && scope.Resource != "secrets" {
-		err = errors.New(found.message)
+	if found.Message != "" && scope.Resource != "secrets" {
+		err = errors.New(found.Message)
 	}
-	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", remedyOf(reason))
+	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", cachestate.RemedyOf(reason))
 }
 
-func (i *informer) lag(now time.Time) cacheLag {
-	lag := i.writes.lag(now)
+func (i *Informer) Lag(now time.Time) cachestate.CacheLag {
+	lag := i.Writes.Lag(now)
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.isSynced.Load() {
-		lag.backlog = max(i.backlog.age(i.polledAt), i.pressure.age())
+		lag.Backlog = max(i.backlog.age(i.polledAt), i.pressure.age())
 	}
 	if !i.startedAt.IsZero() {
-		lag.unchanged = now.Sub(i.movedAt)
-		lag.running = now.Sub(i.startedAt)
+		lag.Unchanged = now.Sub(i.movedAt)
+		lag.Running = now.Sub(i.startedAt)
 	}
 	return lag
 }
 
-// isFailing is true from a failed list or watch until one works.
-func (i *informer) isFailing() bool {
-	return i.health.lastReason() != ""
+// IsFailing is true from a failed list or watch until one works.
+func (i *Informer) IsFailing() bool {
+	return i.Health.lastReason() != ""
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -8,6 +8,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // defaultFirstListLimit leaves most of controller-runtime's two minutes for a cache to sync.
@@ -30,12 +34,12 @@ type firstList struct {
 }
 
 // prepare returns the request to send in place of the informer's.
-func (f *firstList) prepare(listing *informer, request *http.Request) *http.Request {
+func (f *firstList) prepare(listing *Informer, request *http.Request) *http.Request {
 	query := request.URL.Query()
 	switch version := query.Get("resourceVersion"); {
 	case query.Has("watch") || version == "":
 		return request
-	case version == anyVersion:
+	case version == apiserver.AnyVersion:
 		return f.avoidOldObjects(listing, request)
 	case f.wentToEtcd.Load():
 		return withoutPages(request)
@@ -44,14 +48,14 @@ func (f *firstList) prepare(listing *informer, request *http.Request) *http.Requ
 	}
 }
 
-func (f *firstList) avoidOldObjects(listing *informer, request *http.Request) *http.Request {
+func (f *firstList) avoidOldObjects(listing *Informer, request *http.Request) *http.Request {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.hasGivenUp {
 		return request
 	}
 	if f.deadline.IsZero() {
-		f.deadline = time.Now().Add(listing.group.firstListLimit)
+		f.deadline = time.Now().Add(listing.Group.firstListLimit)
 	}
 	ctx, cancel := context.WithDeadline(request.Context(), f.deadline)
 	defer cancel()
@@ -67,44 +71,44 @@ func (f *firstList) avoidOldObjects(listing *informer, request *http.Request) *h
 		case err == nil && f.claimEtcd(ctx, listing):
 			f.wentToEtcd.Store(true)
 			return asConsistentList(request)
-		case err != nil && !failureOf(err).isOverload():
+		case err != nil && !cachestate.FailureOf(err).IsOverload():
 			// The list is about to meet the same error, and reports it better.
 			f.deadline = time.Time{}
 			return request
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(listing.group.timing.tick):
+		case <-time.After(listing.Group.Timing.Tick):
 		}
 	}
 	if request.Context().Err() == nil {
 		f.hasGivenUp = true
-		listing.count(listFailures, labelVersionTooLarge, purposeHead)
-		listing.logger().Error(nil, "Starting with objects that may be out of date",
-			"waited", listing.group.firstListLimit.String(),
+		listing.Count(telemetry.ListFailures, cachestate.LabelVersionTooLarge, purposeHead)
+		listing.Logger().Error(nil, "Starting with objects that may be out of date",
+			"waited", listing.Group.firstListLimit.String(),
 			"remedy", "The API server couldn't show that its own cache is up to date. Check it and etcd.")
 	}
 	return request
 }
 
 // watchCacheHasReached reads etcd's version into head, unless an earlier call has done so.
-func watchCacheHasReached(ctx context.Context, listing *informer, head *uint64) (hasReached bool, err error) {
+func watchCacheHasReached(ctx context.Context, listing *Informer, head *uint64) (hasReached bool, err error) {
 	if *head == 0 {
-		if *head, err = listing.probeVersion(ctx, ""); err != nil {
+		if *head, err = listing.ProbeVersion(ctx, ""); err != nil {
 			return false, err
 		}
 	}
-	inMemory, err := listing.probeVersion(ctx, anyVersion)
+	inMemory, err := listing.ProbeVersion(ctx, apiserver.AnyVersion)
 	return err == nil && inMemory >= *head, err
 }
 
 // claimEtcd returns true at most once.
-func (f *firstList) claimEtcd(ctx context.Context, listing *informer) bool {
+func (f *firstList) claimEtcd(ctx context.Context, listing *Informer) bool {
 	if f.hasTriedEtcd {
 		return false
 	}
 	f.hasTriedEtcd = true
-	if !listing.scope.Load().isFiltered() {
+	if !listing.Scope.Load().IsFiltered() {
 		return true
 	}
 	scanned, err := listing.countWithoutSelectors(ctx)

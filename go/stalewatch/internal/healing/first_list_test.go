@@ -1,4 +1,4 @@
-package stalewatch
+package healing
 
 import (
 	"fmt"
@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAFirstListAvoidsAWatchCacheThatIsBehind(t *testing.T) {
@@ -25,30 +28,30 @@ func TestAFirstListAvoidsAWatchCacheThatIsBehind(t *testing.T) {
 		"a selector on a small type":       {1000, 400, nil, "etcd"},
 		"a large type that catches up":     {3, 20_000, nil, "cache"},
 		"a large type that stays behind":   {1e9, 20_000, nil, "cache, reported"},
-		"an API server without etcd":       {0, 0, statusError(500, ""), "cache, reported"},
-		"a missing permission":             {0, 0, statusError(403, ""), "cache"},
+		"an API server without etcd":       {0, 0, testkit.StatusError(500, ""), "cache, reported"},
+		"a missing permission":             {0, 0, testkit.StatusError(403, ""), "cache"},
 		"an API server that isn't running": {0, 0, &net.OpError{Op: "dial", Err: net.ErrClosed}, "cache"},
 	} {
-		idle := auditedInformer(t, func(list fakeList) (versionList, error) {
+		idle := auditedInformer(t, func(list fakeList) (apiserver.VersionList, error) {
 			if list.name() == "" {
 				return countedAs(each.filteredFrom), nil
 			}
-			if list.ResourceVersion == anyVersion && each.behind > 0 {
+			if list.ResourceVersion == apiserver.AnyVersion && each.behind > 0 {
 				each.behind--
 				return pageOf("10", nil), nil
 			}
 			return pageOf("20", nil), each.err
 		})
-		idle.group.timing.tick = time.Millisecond
-		idle.group.firstListLimit = patience
+		idle.Group.Timing.Tick = time.Millisecond
+		idle.Group.firstListLimit = testkit.Patience
 		if each.expected == "cache, reported" {
-			idle.group.firstListLimit = 50 * time.Millisecond
+			idle.Group.firstListLimit = 50 * time.Millisecond
 		}
 		if each.filteredFrom > 0 {
-			idle.scope.Load().labels = labels.SelectorFromSet(labels.Set{"gold": "yes"})
+			idle.Scope.Load().Labels = labels.SelectorFromSet(labels.Set{"gold": "yes"})
 		}
 		actual := sourceOfFirstList(idle)
-		if sumIn(t, testRegistry, "stalewatch_list_failures_total", idle.scope.Load().Resource) > 0 {
+		if testkit.SumIn(t, testRegistry, "stalewatch_list_failures_total", idle.Scope.Load().Resource) > 0 {
 			actual += ", reported"
 		}
 		if actual != each.expected {
@@ -58,10 +61,10 @@ func TestAFirstListAvoidsAWatchCacheThatIsBehind(t *testing.T) {
 }
 
 func TestAFirstListThatEtcdCannotServeFallsBackToTheWatchCache(t *testing.T) {
-	idle := auditedInformer(t, func(list fakeList) (versionList, error) {
-		return pageOf(map[string]string{"": "20", anyVersion: "10"}[list.ResourceVersion], nil), nil
+	idle := auditedInformer(t, func(list fakeList) (apiserver.VersionList, error) {
+		return pageOf(map[string]string{"": "20", apiserver.AnyVersion: "10"}[list.ResourceVersion], nil), nil
 	})
-	idle.group.firstListLimit = patience
+	idle.Group.firstListLimit = testkit.Patience
 	first := sourceOfFirstList(idle)
 	idle.firstList.deadline = time.Now()
 	if actual := fmt.Sprint(first, " ", sourceOfFirstList(idle)); actual != "etcd cache" {
@@ -70,20 +73,20 @@ func TestAFirstListThatEtcdCannotServeFallsBackToTheWatchCache(t *testing.T) {
 }
 
 func TestARetriedFirstListIsCheckedAgainInsteadOfReported(t *testing.T) {
-	idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf("20", nil), nil })
-	idle.group.firstListLimit = patience
+	idle := auditedInformer(t, func(fakeList) (apiserver.VersionList, error) { return pageOf("20", nil), nil })
+	idle.Group.firstListLimit = testkit.Patience
 	sourceOfFirstList(idle)
 	// The list itself keeps failing for longer than the limit, as while a conversion webhook is starting.
 	if !idle.firstList.deadline.IsZero() {
 		idle.firstList.deadline = time.Now()
 	}
 	sourceOfFirstList(idle)
-	if reports := sumIn(t, testRegistry, "stalewatch_list_failures_total", idle.scope.Load().Resource); reports > 0 {
+	if reports := testkit.SumIn(t, testRegistry, "stalewatch_list_failures_total", idle.Scope.Load().Resource); reports > 0 {
 		t.Errorf("a current watch cache was reported %v times", reports)
 	}
 }
 
-func sourceOfFirstList(listing *informer) string {
+func sourceOfFirstList(listing *Informer) string {
 	request := httptest.NewRequest(http.MethodGet, "/api/v1/pods?limit=500&resourceVersion=0", nil)
 	sources := map[string]string{"limit=500": "etcd", "limit=500&resourceVersion=0": "cache"}
 	return sources[listing.firstList.prepare(listing, request).URL.RawQuery]

@@ -1,4 +1,4 @@
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -18,6 +18,12 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/flowcontrol"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func init() {
@@ -28,32 +34,32 @@ type objects = map[string]uint64
 
 // fakeList is one request of the package.
 type fakeList struct {
-	*scope
+	*apiserver.Scope
 	metav1.ListOptions
 }
 
 func (l fakeList) name() string {
-	name, _ := l.fields.RequiresExactMatch(nameField)
+	name, _ := l.Fields.RequiresExactMatch(apiserver.NameField)
 	return name
 }
 
-func pageOf(version string, listed objects) versionList {
-	return versionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, objects: maps.Clone(listed)}
+func pageOf(version string, listed objects) apiserver.VersionList {
+	return apiserver.VersionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Objects: maps.Clone(listed)}
 }
 
 // auditedInformer is at version 10, has the object a with version 5, and no selector.
-func auditedInformer(t *testing.T, answer func(fakeList) (versionList, error)) *informer {
+func auditedInformer(t *testing.T, answer func(fakeList) (apiserver.VersionList, error)) *Informer {
 	idle := idleSource(time.Now(), nil).informer
-	idle.scope.Load().labels = labels.Everything()
-	idle.scope.Load().Resource = fmt.Sprint("audited-", auditedTypes.Add(1))
-	idle.source.sendsBookmarks.Store(true)
-	idle.group.auditEvery = defaultAuditEvery
-	idle.group.listVersions = func(_ context.Context, listed *scope, options metav1.ListOptions) (versionList, error) {
+	idle.Scope.Load().Labels = labels.Everything()
+	idle.Scope.Load().Resource = fmt.Sprint("audited-", auditedTypes.Add(1))
+	idle.Source.sendsBookmarks.Store(true)
+	idle.Group.AuditEvery = defaultAuditEvery
+	idle.Group.ListVersions = func(_ context.Context, listed *apiserver.Scope, options metav1.ListOptions) (apiserver.VersionList, error) {
 		return answer(fakeList{listed, options})
 	}
 	idle.backlog.stored = 10
-	idle.put(t, withVersion("a", "5"))
-	idle.audit.plan(time.Hour, time.Now())
+	idle.put(t, testkit.WithVersion("a", "5"))
+	idle.Audit.plan(time.Hour, time.Now())
 	return idle
 }
 
@@ -65,22 +71,22 @@ func (a *audit) step() {
 }
 
 // relistAt plays a list that puts the objects into the store.
-func (i *informer) relistAt(t *testing.T, version uint64, listed objects) {
+func (i *Informer) relistAt(t *testing.T, version uint64, listed objects) {
 	for name, each := range listed {
-		i.put(t, withVersion(name, fmt.Sprint(each)))
+		i.put(t, testkit.WithVersion(name, fmt.Sprint(each)))
 	}
-	i.progress.endList(fmt.Sprint(version), time.Now())
+	i.Progress.EndList(fmt.Sprint(version), time.Now())
 	i.backlog.stored = version
-	i.audit.step()
+	i.Audit.step()
 }
 
-func (i *informer) missed(t *testing.T) float64 {
-	return max(0, sumIn(t, testRegistry, "stalewatch_missed_watch_events_total", i.scope.Load().Resource))
+func (i *Informer) missed(t *testing.T) float64 {
+	return max(0, testkit.SumIn(t, testRegistry, "stalewatch_missed_watch_events_total", i.Scope.Load().Resource))
 }
 
 // countedAs answers the request for the size of a type.
-func countedAs(count int64) versionList {
-	return versionList{ListMeta: metav1.ListMeta{ResourceVersion: "20", Continue: "more", RemainingItemCount: &count}}
+func countedAs(count int64) apiserver.VersionList {
+	return apiserver.VersionList{ListMeta: metav1.ListMeta{ResourceVersion: "20", Continue: "more", RemainingItemCount: &count}}
 }
 
 var (
@@ -89,7 +95,7 @@ var (
 )
 
 func init() {
-	registerMetricsWith(testRegistry, logr.Discard())
+	telemetry.Register(testRegistry, logr.Discard())
 }
 
 type fakeStatus struct{ isSynced bool }
@@ -110,47 +116,47 @@ type fakeWrites struct {
 	undoneAfter  uint64
 }
 
-func (*fakeWrites) noteStored(metav1.Object)                               {}
-func (*fakeWrites) noteRemoved(metav1.Object)                              {}
-func (*fakeWrites) checkAll(uint64)                                        {}
-func (*fakeWrites) beginList(metav1.ListOptions, moment)                   {}
-func (*fakeWrites) notePage(runtime.Object)                                {}
-func (*fakeWrites) endList(string)                                         {}
-func (*fakeWrites) noteEvent(watch.EventType, metav1.Object, *scope, bool) {}
-func (f *fakeWrites) isSettled() bool                                      { return f.missingSince.IsZero() }
-func (f *fakeWrites) lastWritten() uint64                                  { return f.written.Load() }
-func (f *fakeWrites) highestVersion() uint64                               { return f.written.Load() }
-func (f *fakeWrites) dropUndone(head uint64, _ moment)                     { f.undoneAfter = head }
+func (*fakeWrites) NoteStored(metav1.Object)                                         {}
+func (*fakeWrites) NoteRemoved(metav1.Object)                                        {}
+func (*fakeWrites) CheckAll(uint64)                                                  {}
+func (*fakeWrites) BeginList(metav1.ListOptions, clock.Moment)                       {}
+func (*fakeWrites) NotePage(runtime.Object)                                          {}
+func (*fakeWrites) EndList(string)                                                   {}
+func (*fakeWrites) NoteEvent(watch.EventType, metav1.Object, *apiserver.Scope, bool) {}
+func (f *fakeWrites) IsSettled() bool                                                { return f.missingSince.IsZero() }
+func (f *fakeWrites) LastWritten() uint64                                            { return f.written.Load() }
+func (f *fakeWrites) HighestVersion() uint64                                         { return f.written.Load() }
+func (f *fakeWrites) DropUndone(head uint64, _ clock.Moment)                         { f.undoneAfter = head }
 
-func (f *fakeWrites) lag(now time.Time) cacheLag {
-	if f.isSettled() {
-		return cacheLag{}
+func (f *fakeWrites) Lag(now time.Time) cachestate.CacheLag {
+	if f.IsSettled() {
+		return cachestate.CacheLag{}
 	}
-	return cacheLag{hasWrites: true, missing: now.Sub(f.missingSince)}
+	return cachestate.CacheLag{HasWrites: true, Missing: now.Sub(f.missingSince)}
 }
 
 // idleInformer selects the label gold, and never runs: a test fills its store, which has no version.
-func idleInformer() *informer {
-	idle, writes := newInformer(&group{hasManager: true}, "", false), &fakeWrites{}
+func idleInformer() *Informer {
+	idle, writes := NewInformer(&Group{HasManager: true}, "", false), &fakeWrites{}
 	store := storeWithoutVersion{toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
-	idle.status, idle.store = &fakeStatus{isSynced: true}, func() readableStore { return store }
-	idle.writes, idle.overlay = writes, writes
+	idle.status, idle.Store = &fakeStatus{isSynced: true}, func() readableStore { return store }
+	idle.Writes, idle.Overlay = writes, writes
 	idle.startedAt = time.Now()
 	idle.movedAt = idle.startedAt
-	idle.scope.Store(&scope{labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), fields: fields.Everything()})
+	idle.Scope.Store(&apiserver.Scope{Labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), Fields: fields.Everything()})
 	return idle
 }
 
 // put stores an object, but delivers no event.
-func (i *informer) put(t *testing.T, object *corev1.ConfigMap) {
-	if err := i.store().(storeWithoutVersion).Add(object); err != nil {
+func (i *Informer) put(t *testing.T, object *corev1.ConfigMap) {
+	if err := i.Store().(storeWithoutVersion).Add(object); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func requireReason(t *testing.T, of *informer, now time.Time, expected string) {
+func requireReason(t *testing.T, of *Informer, now time.Time, expected string) {
 	t.Helper()
-	if _, actual := of.evidence(now).decide(); actual != expected {
+	if _, actual := of.Evidence(now).Decide(); actual != expected {
 		t.Errorf("the reason is %q, expected %q", actual, expected)
 	}
 }
@@ -158,12 +164,12 @@ func requireReason(t *testing.T, of *informer, now time.Time, expected string) {
 // idleSource has listed at version 10, and opens these events as its watch.
 func idleSource(now time.Time, events watch.Interface) *observedSource {
 	idle := idleInformer()
-	idle.group.timing = defaultTiming
-	idle.group.renews = true
+	idle.Group.Timing = defaultTiming
+	idle.Group.renews = true
 	idle.isFollowed.Store(true)
-	idle.progress.endList("10", now)
+	idle.Progress.EndList("10", now)
 	observeSource(idle, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) { return events, nil }})
-	return idle.source
+	return idle.Source
 }
 
 // allowRelists is for a test that does not run in parallel.

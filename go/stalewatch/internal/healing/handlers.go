@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"reflect"
@@ -11,6 +11,10 @@ import (
 	"time"
 
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/locks"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
 type (
@@ -26,7 +30,7 @@ type handlers struct {
 	// longestCall is that of the last poll.
 	longestCall atomic.Int64
 	// informer is the one that calls them.
-	informer *informer
+	informer *Informer
 }
 
 func (h *handlers) add(handler eventHandler, register func(eventHandler) (registration, error)) (registration, error) {
@@ -50,8 +54,8 @@ func (h *handlers) remove(registered registration) {
 	delete(h.all, registered)
 }
 
-// poll finds the calls that were already running at an earlier poll. It returns true if any is running now.
-func (h *handlers) poll(now time.Time) (isHandling bool) {
+// Poll finds the calls that were already running at an earlier poll. It returns true if any is running now.
+func (h *handlers) Poll(now time.Time) (isHandling bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var longest time.Duration
@@ -70,35 +74,35 @@ func (h *handlers) poll(now time.Time) (isHandling bool) {
 // timedHandler doesn't read the clock, because every event would pay for that.
 type timedHandler struct {
 	next     eventHandler
-	informer *informer
+	informer *Informer
 	// steps counts the starts and ends of calls, so it's odd during one.
 	steps       atomic.Uint64
 	polledSteps uint64
 	since       time.Time
 }
 
-func (t *timedHandler) deliver(old, item any, isListed bool) *deliveries {
-	return t.informer.group.root().events.deliveries.begin(t, t.informer.scope.Load(), old, item, isListed)
+func (t *timedHandler) deliver(old, item any, isListed bool) *triggers.Deliveries {
+	return t.informer.Group.Root().Events.Deliveries.Begin(t, t.informer.Scope.Load(), old, item, isListed)
 }
 
 func (t *timedHandler) OnAdd(object any, isInFirstList bool) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	defer t.deliver(nil, object, isInFirstList).end(t)
+	defer t.deliver(nil, object, isInFirstList).End(t)
 	t.next.OnAdd(object, isInFirstList)
 }
 
 func (t *timedHandler) OnUpdate(old, object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	defer t.deliver(old, object, false).end(t)
+	defer t.deliver(old, object, false).End(t)
 	t.next.OnUpdate(old, object)
 }
 
 func (t *timedHandler) OnDelete(object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
-	defer t.deliver(nil, object, false).end(t)
+	defer t.deliver(nil, object, false).End(t)
 	t.next.OnDelete(object)
 }
 
@@ -110,7 +114,7 @@ type timedInformer[options any] struct {
 }
 
 func (t *timedInformer[options]) AddIndexers(indexers toolscache.Indexers) error {
-	t.handlers.informer.storeLock.isHarmless.Store(false)
+	t.handlers.informer.storeLock.IsHarmless.Store(false)
 	return t.SharedIndexInformer.AddIndexers(indexers)
 }
 
@@ -138,10 +142,10 @@ func (t *timedInformer[options]) RemoveEventHandler(registered registration) err
 	return err
 }
 
-// isInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
+// IsInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
 // would hold up all later ones, and an object that they miss gets an event of its own anyway. Their context has nothing
 // that tells them from other code, so we look for our own wrapper on the stack.
-func isInEventHandler() bool {
+func IsInEventHandler() bool {
 	callers := make([]uintptr, 128)
 	frames := goruntime.CallersFrames(callers[:goruntime.Callers(0, callers)])
 	for {
@@ -157,7 +161,7 @@ func isInEventHandler() bool {
 
 // transform is the cache's Transform. client-go never calls it concurrently for one informer, so neither do we.
 type transform struct {
-	lock foreignLock
+	lock locks.Foreign
 	mu   sync.Mutex
 	// change is set before the informer starts, and may be nil.
 	change toolscache.TransformFunc
@@ -165,7 +169,7 @@ type transform struct {
 
 // SetTransform is how controller-runtime passes on the Transform that its options select for this informer.
 func (t *timedInformer[options]) SetTransform(change toolscache.TransformFunc) error {
-	own := &t.handlers.informer.transform
+	own := &t.handlers.informer.Transform
 	var shared toolscache.TransformFunc
 	if change != nil {
 		shared = func(item any) (any, error) {
@@ -181,16 +185,16 @@ func (t *timedInformer[options]) SetTransform(change toolscache.TransformFunc) e
 	return err
 }
 
-// apply returns nil if the Transform fails, blocks, or returns another type.
-func (t *transform) apply(object apiObject) apiObject {
+// Apply returns nil if the Transform fails, blocks, or returns another type.
+func (t *transform) Apply(object apiserver.Object) apiserver.Object {
 	if t.change == nil {
 		return object
 	}
-	result, _ := readBehind(&t.lock, readLimit, func() apiObject {
+	result, _ := locks.ReadBehind(&t.lock, locks.ReadLimit, func() apiserver.Object {
 		// The informer is about to meet the same panic, and reports it.
 		defer func() { _ = recover() }()
 		if changed, err := t.change(object); err == nil && reflect.TypeOf(changed) == reflect.TypeOf(object) {
-			return changed.(apiObject)
+			return changed.(apiserver.Object)
 		}
 		return nil
 	})

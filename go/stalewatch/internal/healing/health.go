@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"cmp"
 	"sync"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 // health knows whether an informer has a working watch.
@@ -13,7 +15,7 @@ type health struct {
 	mu sync.Mutex
 	// last is the latest failure since a watch has worked. Only the time from the first failure to the latest is proven:
 	// the fault may have ended during client-go's backoff.
-	last    failure
+	last    cachestate.Failure
 	firstAt time.Time
 	lastAt  time.Time
 	// overdueReason applies if the informer's next step, which is due at dueAt, does not come. It is empty while an open
@@ -28,31 +30,31 @@ type health struct {
 	honorsTimeouts bool
 }
 
-func (h *health) fail(failed failure, now time.Time) {
-	if failed.reason == "" {
+func (h *health) fail(failed cachestate.Failure, now time.Time) {
+	if failed.Reason == "" {
 		return
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.last.reason == "" {
+	if h.last.Reason == "" {
 		h.firstAt = now
 	}
 	h.lastAt = now
 	// While a conversion webhook fails, only some of the API server's errors name it.
-	isVague := failed.reason == reasonThrottled || failed.reason == reasonServerError
-	if !isVague || h.last.reason != reasonConversion {
+	isVague := failed.Reason == cachestate.ReasonThrottled || failed.Reason == cachestate.ReasonServerError
+	if !isVague || h.last.Reason != cachestate.ReasonConversion {
 		h.last = failed
 	}
 }
 
-func (h *health) failUntilAccepted(failed failure, now time.Time) {
+func (h *health) FailUntilAccepted(failed cachestate.Failure, now time.Time) {
 	h.mu.Lock()
 	h.isRejected = true
 	h.mu.Unlock()
 	h.fail(failed, now)
 }
 
-func (h *health) noteAccepted() {
+func (h *health) NoteAccepted() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.isRejected = false
@@ -61,21 +63,21 @@ func (h *health) noteAccepted() {
 // endFailure needs the mutex.
 func (h *health) endFailure() {
 	if !h.isRejected {
-		h.last = failure{}
+		h.last = cachestate.Failure{}
 	}
 }
 
 func (h *health) lastReason() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.last.reason
+	return h.last.Reason
 }
 
 // isWatching is true while an open watch is waiting for changes.
 func (h *health) isWatching() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.last.reason == "" && h.overdueReason == ""
+	return h.last.Reason == "" && h.overdueReason == ""
 }
 
 func (h *health) hasFailedSince(since time.Time) bool {
@@ -121,19 +123,19 @@ func (h *health) deadInARow() int {
 	return h.deadWatches
 }
 
-func (h *health) addTo(found *evidence, now time.Time) {
+func (h *health) addTo(found *cachestate.Evidence, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.last.reason != "" {
-		found.failure = h.last.reason
-		found.failing = h.lastAt.Sub(h.firstAt)
-		found.message = h.last.message
+	if h.last.Reason != "" {
+		found.Failure = h.last.Reason
+		found.Failing = h.lastAt.Sub(h.firstAt)
+		found.Message = h.last.Message
 	}
-	if overdue := now.Sub(h.dueAt); h.overdueReason != "" && overdue >= stalledAfter {
-		found.failure = cmp.Or(found.failure, h.overdueReason)
-		found.failing = max(found.failing, overdue)
+	if overdue := now.Sub(h.dueAt); h.overdueReason != "" && overdue >= cachestate.StalledAfter {
+		found.Failure = cmp.Or(found.Failure, h.overdueReason)
+		found.Failing = max(found.Failing, overdue)
 	}
 	if h.honorsTimeouts {
-		found.deadWatches = h.deadWatches
+		found.DeadWatches = h.deadWatches
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"slices"
@@ -14,73 +14,78 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/locks"
 )
 
-// informer is what the package knows about one informer.
+// Informer is what the package knows about one informer.
 //
-// Each call of the shared informer or its store goes through a foreignLock.
-type informer struct {
-	group *group
+// Each call of the shared informer or its store goes through a Foreign.
+type Informer struct {
+	Group *Group
 	// kind names the type in the log.
 	kind       string
-	isExempt   bool
-	syncPeriod time.Duration
-	source     *observedSource
-	// writes and overlay are set before the informer is followed.
-	writes  ownWrites
-	overlay watchObserver
-	// onScope is called when the scope is first known.
-	onScope func()
+	IsExempt   bool
+	SyncPeriod time.Duration
+	Source     *observedSource
+	// Writes and overlay are set before the informer is followed.
+	Writes  ownWrites
+	Overlay watchObserver
+	// OnScope is called when the scope is first known.
+	OnScope func()
 	// status and store are set before isFollowed.
 	status informerStatus
-	store  func() readableStore
-	// isMirrored means that both are a relay's, and isDormant that its reflector seems to have stopped.
+	Store  func() readableStore
+	// isMirrored means that both are a relay's, and IsDormant that its reflector seems to have stopped.
 	isMirrored bool
-	isDormant  atomic.Bool
+	IsDormant  atomic.Bool
 	isFollowed atomic.Bool
 	running    sync.Once
 	revealing  sync.Once
 
-	// scope is nil until the transport has seen a request of the informer.
-	scope atomic.Pointer[scope]
-	// rejectedProbes is how many forms of probeVersion's request the API server is known to reject.
+	// Scope is nil until the transport has seen a request of the informer.
+	Scope atomic.Pointer[apiserver.Scope]
+	// rejectedProbes is how many forms of ProbeVersion's request the API server is known to reject.
 	rejectedProbes atomic.Int32
 	hasSentRequest atomic.Bool
-	// server has answered the last of these requests. See serverOf.
-	server atomic.Value
+	// Server has answered the last of these requests. See ServerOf.
+	Server atomic.Value
 	// hasAnswer means that a list or a watch has succeeded. Before that, the informer serves no reads.
 	hasAnswer atomic.Bool
-	// isUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
-	isUnserved atomic.Bool
+	// IsUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
+	IsUnserved atomic.Bool
 	// isUnordered means that its versions aren't numbers, as with some aggregated APIs, so only keys can be compared.
 	isUnordered atomic.Bool
-	// isUnwatchable means that its watches get 405, as with PodMetrics. client-go then lists every 30 to 60 seconds.
-	isUnwatchable atomic.Bool
+	// IsUnwatchable means that its watches get 405, as with PodMetrics. client-go then lists every 30 to 60 seconds.
+	IsUnwatchable atomic.Bool
 	isStopped     atomic.Bool
 	isSynced      atomic.Bool
-	informerLock  foreignLock
-	storeLock     foreignLock
-	// objects is the size of the store, counted from its events so that a scrape needn't list it.
-	objects atomic.Int64
+	informerLock  locks.Foreign
+	storeLock     locks.Foreign
+	// Objects is the size of the store, counted from its events so that a scrape needn't list it.
+	Objects atomic.Int64
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
-	transform    transform
+	Transform    transform
 	pressure     pressure
-	poller       poller
+	Poller       poller
 	firstList    firstList
-	audit        *audit
-	handlers     handlers
-	health       health
-	progress     progress
+	Audit        *audit
+	Handlers     handlers
+	Health       health
+	Progress     progress
 	loggedReason string
 
 	// mu is never held during a call of writes, which holds its own mutex while it asks for a view.
 	mu sync.Mutex
 	// removals has the objects that have left the store since the last poll, and olderRemovals those of the period
 	// before. An event can be faster than the response to its write, and nothing in the store would tell of it.
-	removals      map[string]removal
-	olderRemovals map[string]removal
+	removals      map[string]Removal
+	olderRemovals map[string]Removal
 	backlog       backlog
 	polledAt      time.Time
 	startedAt     time.Time
@@ -91,40 +96,40 @@ type informer struct {
 
 // ownWrites is the record of the process's writes that an informer's store lacks.
 type ownWrites interface {
-	// noteStored and noteRemoved are for an event that the store has applied.
-	noteStored(metav1.Object)
-	noteRemoved(metav1.Object)
-	// checkAll is for each poll, and takes the store's version.
-	checkAll(stored uint64)
-	// lag returns the part of the evidence that comes from writes.
-	lag(now time.Time) cacheLag
-	// lastWritten is the highest version that a write has returned.
-	lastWritten() uint64
-	// isSettled is true if no write is missing.
-	isSettled() bool
+	// NoteStored and NoteRemoved are for an event that the store has applied.
+	NoteStored(metav1.Object)
+	NoteRemoved(metav1.Object)
+	// CheckAll is for each poll, and takes the store's version.
+	CheckAll(stored uint64)
+	// Lag returns the part of the evidence that comes from writes.
+	Lag(now time.Time) cachestate.CacheLag
+	// LastWritten is the highest version that a write has returned.
+	LastWritten() uint64
+	// IsSettled is true if no write is missing.
+	IsSettled() bool
 }
 
 // watchObserver learns of lists and events before the informer does, and of a restore of etcd.
 type watchObserver interface {
-	beginList(options metav1.ListOptions, requestedAt moment)
-	notePage(page runtime.Object)
-	endList(version string)
-	noteEvent(kind watch.EventType, object metav1.Object, from *scope, isListing bool)
-	// highestVersion is one that etcd must have, unless it has been restored.
-	highestVersion() uint64
-	dropUndone(head uint64, at moment)
+	BeginList(options metav1.ListOptions, requestedAt clock.Moment)
+	NotePage(page runtime.Object)
+	EndList(version string)
+	NoteEvent(kind watch.EventType, object metav1.Object, from *apiserver.Scope, isListing bool)
+	// HighestVersion is one that etcd must have, unless it has been restored.
+	HighestVersion() uint64
+	DropUndone(head uint64, at clock.Moment)
 }
 
-func newInformer(of *group, kind string, isExempt bool) *informer {
-	created := &informer{group: of, kind: kind, isExempt: isExempt}
-	created.audit = newAudit(created)
-	created.handlers.informer = created
+func NewInformer(of *Group, kind string, isExempt bool) *Informer {
+	created := &Informer{Group: of, kind: kind, IsExempt: isExempt}
+	created.Audit = newAudit(created)
+	created.Handlers.informer = created
 	return created
 }
 
-// createShared creates the informer that this one follows. create is nil for client-go's own.
-func (i *informer) createShared(
-	create newInformerFunc, source toolscache.ListerWatcher, example runtime.Object, resync time.Duration,
+// CreateShared creates the informer that this one follows. create is nil for client-go's own.
+func (i *Informer) CreateShared(
+	create NewInformerFunc, source toolscache.ListerWatcher, example runtime.Object, resync time.Duration,
 	indexers toolscache.Indexers,
 ) toolscache.SharedIndexInformer {
 	// A program with its own informers may rely on their type, so those aren't wrapped.
@@ -132,60 +137,60 @@ func (i *informer) createShared(
 		created := create(observeSource(i, source), example, resync, indexers)
 		i.follow(created)
 		// Any other informer is polled from its first request on, but this one may never use the source that we follow.
-		i.poller.wake()
+		i.Poller.Wake()
 		return created
 	}
 	// controller-runtime starts with only the namespace index, and the program adds its own through our wrapper.
-	i.storeLock.isHarmless.Store(i.group.hasManager)
+	i.storeLock.IsHarmless.Store(i.Group.HasManager)
 	created := toolscache.NewSharedIndexInformer(observeSource(i, source), example, resync, indexers)
 	i.follow(created)
-	return timeHandlers(created, &i.handlers)
+	return timeHandlers(created, &i.Handlers)
 }
 
-// newInformerFunc is the option NewInformer of a cache.
-type newInformerFunc = func(
+// NewInformerFunc is the option NewInformer of a cache.
+type NewInformerFunc = func(
 	toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers,
 ) toolscache.SharedIndexInformer
 
 // follow starts to receive the events of the informer.
-func (i *informer) follow(shared toolscache.SharedIndexInformer) {
+func (i *Informer) follow(shared toolscache.SharedIndexInformer) {
 	handler := toolscache.ResourceEventHandlerDetailedFuncs{
 		AddFunc:    i.onAdd,
 		UpdateFunc: i.onUpdate,
 		DeleteFunc: i.onRemoval,
 	}
-	i.status, i.store = shared, func() readableStore { return shared.GetStore() }
+	i.status, i.Store = shared, func() readableStore { return shared.GetStore() }
 	if _, err := shared.AddEventHandler(handler); err != nil {
-		i.logger().Error(err, "Stalewatch gets no events from an informer, so waits for it end later")
+		i.Logger().Error(err, "Stalewatch gets no events from an informer, so waits for it end later")
 	}
 	i.register()
 }
 
-// followMirror is for an informer that the package hasn't created. Its lists and watches go to next.
-func (i *informer) followMirror(status informerStatus, store readableStore, next contextSource) {
-	i.status, i.store, i.isMirrored = status, func() readableStore { return store }, true
+// FollowMirror is for an informer that the package hasn't created. Its lists and watches go to next.
+func (i *Informer) FollowMirror(status informerStatus, store readableStore, next contextSource) {
+	i.status, i.Store, i.isMirrored = status, func() readableStore { return store }, true
 	// A mirror runs none of the program's code.
-	i.informerLock.isHarmless.Store(true)
-	i.storeLock.isHarmless.Store(true)
-	i.source = &observedSource{informer: i, next: next}
+	i.informerLock.IsHarmless.Store(true)
+	i.storeLock.IsHarmless.Store(true)
+	i.Source = &observedSource{informer: i, next: next}
 	i.register()
 }
 
 // register makes the informer known to writes and metrics.
-func (i *informer) register() {
+func (i *Informer) register() {
 	i.isFollowed.Store(true)
-	allInformers.add(i)
-	i.poller.init(i.group.pollPeriod, i.poll)
+	AllInformers.Add(i)
+	i.Poller.init(i.Group.PollPeriod, i.poll)
 }
 
 // noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
-func (i *informer) noteRunning() {
+func (i *Informer) noteRunning() {
 	if !i.isFollowed.Load() {
 		return
 	}
 	i.running.Do(func() {
 		i.hasSentRequest.Store(true)
-		i.poller.wake()
+		i.Poller.Wake()
 		i.mu.Lock()
 		defer i.mu.Unlock()
 		i.startedAt = time.Now()
@@ -202,12 +207,12 @@ type snapshot struct {
 }
 
 // look keeps the last known values if the informer or its store is blocked.
-func (i *informer) look(limit time.Duration) snapshot {
+func (i *Informer) look(limit time.Duration) snapshot {
 	var seen snapshot
 	if last := i.snapshot.Load(); last != nil {
 		seen = *last
 	}
-	if current, isRead := readBehind(&i.informerLock, limit, func() snapshot {
+	if current, isRead := locks.ReadBehind(&i.informerLock, limit, func() snapshot {
 		return snapshot{isStopped: i.status.IsStopped(), watched: i.status.LastSyncResourceVersion()}
 	}); isRead {
 		seen.isStopped = current.isStopped
@@ -221,32 +226,32 @@ func (i *informer) look(limit time.Duration) snapshot {
 }
 
 // lookUnlessIdle spares a scrape the locks of an informer at rest, whose last poll still holds.
-func (i *informer) lookUnlessIdle() snapshot {
-	if i.poller.isIdle.Load() {
+func (i *Informer) lookUnlessIdle() snapshot {
+	if i.Poller.isIdle.Load() {
 		return *i.snapshot.Load()
 	}
-	return i.look(scrapeLimit)
+	return i.look(locks.ScrapeLimit)
 }
 
 // hasSynced asks client-go only until a poll has seen it synced.
-func (i *informer) hasSynced() bool {
+func (i *Informer) hasSynced() bool {
 	if i.isSynced.Load() {
 		return true
 	}
-	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.status.HasSynced)
+	isSynced, _ := locks.ReadBehind(&i.informerLock, locks.ScrapeLimit, i.status.HasSynced)
 	return isSynced
 }
 
 // advance starts the next period, and returns the version of the store.
-func (i *informer) advance(seen snapshot, now time.Time) uint64 {
-	watched := mark{version: parseVersion(seen.watched), changed: i.progress.lastChange()}
+func (i *Informer) advance(seen snapshot, now time.Time) uint64 {
+	watched := mark{version: apiserver.ParseVersion(seen.watched), changed: i.Progress.lastChange()}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.polledAt = now
 	// What the watch delivers under pressure has already been waiting in the network.
 	watched.at = now.Add(-i.pressure.age())
-	i.pressure.advance(momentOf(now))
-	i.backlog.advance(watched, parseVersion(seen.stored), i.storeLock.blockedFor(now) > 0)
+	i.pressure.advance(clock.Of(now))
+	i.backlog.advance(watched, apiserver.ParseVersion(seen.stored), i.storeLock.BlockedFor(now) > 0)
 	i.olderRemovals = i.removals
 	i.removals = nil
 	if version := i.reached(seen.stored); version != i.version {
@@ -255,19 +260,19 @@ func (i *informer) advance(seen snapshot, now time.Time) uint64 {
 	return i.version
 }
 
-func (i *informer) onAdd(item any, isInFirstList bool) {
-	i.objects.Add(1)
+func (i *Informer) onAdd(item any, isInFirstList bool) {
+	i.Objects.Add(1)
 	object, err := meta.Accessor(item)
 	if err != nil {
 		return
 	}
 	if !isInFirstList {
-		i.group.root().events.replays.noteChange(object, currentMoment())
+		i.Group.Root().Events.Replays.NoteChange(object, clock.Now())
 	}
 	i.checkEvent(object, true)
 }
 
-func (i *informer) onUpdate(oldItem, item any) {
+func (i *Informer) onUpdate(oldItem, item any) {
 	object, err := meta.Accessor(item)
 	if err != nil {
 		return
@@ -275,25 +280,25 @@ func (i *informer) onUpdate(oldItem, item any) {
 	old, ok := oldItem.(metav1.Object)
 	isResync := ok && old.GetResourceVersion() == object.GetResourceVersion()
 	if isResync {
-		i.group.root().events.replays.noteResync(currentMoment())
+		i.Group.Root().Events.Replays.NoteResync(clock.Now())
 	} else {
-		i.group.root().events.replays.noteChange(object, currentMoment())
+		i.Group.Root().Events.Replays.NoteChange(object, clock.Now())
 	}
 	i.checkEvent(object, !isResync)
 }
 
-func (i *informer) checkEvent(object metav1.Object, isChange bool) {
-	i.poller.wake()
+func (i *Informer) checkEvent(object metav1.Object, isChange bool) {
+	i.Poller.Wake()
 	if isChange {
 		i.mu.Lock()
-		i.backlog.noteHandled(versionOf(object))
+		i.backlog.noteHandled(apiserver.VersionOf(object))
 		i.mu.Unlock()
 	}
-	i.writes.noteStored(object)
+	i.Writes.NoteStored(object)
 }
 
-func (i *informer) onRemoval(item any) {
-	i.objects.Add(-1)
+func (i *Informer) onRemoval(item any) {
+	i.Objects.Add(-1)
 	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
 	}
@@ -301,69 +306,69 @@ func (i *informer) onRemoval(item any) {
 	if err != nil {
 		return
 	}
-	i.group.root().events.replays.noteChange(object, currentMoment())
-	i.noteRemoval(object)
+	i.Group.Root().Events.Replays.NoteChange(object, clock.Now())
+	i.NoteRemoval(object)
 }
 
-func (i *informer) noteRemoval(object metav1.Object) {
-	key := keyOf(object)
-	i.poller.wake()
+func (i *Informer) NoteRemoval(object metav1.Object) {
+	key := apiserver.KeyOf(object)
+	i.Poller.Wake()
 	i.mu.Lock()
-	i.backlog.noteHandled(versionOf(object))
+	i.backlog.noteHandled(apiserver.VersionOf(object))
 	if i.removals == nil {
-		i.removals = map[string]removal{}
+		i.removals = map[string]Removal{}
 	}
-	i.removals[key] = removal{uid: object.GetUID(), version: versionOf(object)}
+	i.removals[key] = Removal{Uid: object.GetUID(), Version: apiserver.VersionOf(object)}
 	i.mu.Unlock()
-	i.writes.noteRemoved(object)
+	i.Writes.NoteRemoved(object)
 }
 
-// logger names the informer in each line.
-func (i *informer) logger() logr.Logger {
-	scope := i.scope.Load()
+// Logger names the informer in each line.
+func (i *Informer) Logger() logr.Logger {
+	scope := i.Scope.Load()
 	if scope == nil {
-		return i.group.logger.WithValues("type", i.kind)
+		return i.Group.Logger.WithValues("type", i.kind)
 	}
-	logger := i.group.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
-	if scope.namespace != "" {
-		logger = logger.WithValues("namespace", scope.namespace)
+	logger := i.Group.Logger.WithValues("resource", apiserver.ResourceName(scope.GroupVersionResource))
+	if scope.Namespace != "" {
+		logger = logger.WithValues("namespace", scope.Namespace)
 	}
 	return logger
 }
 
-// isDead says that no further event is to be expected.
-func (i *informer) isDead() bool {
-	return i.isStopped.Load() || i.isUnserved.Load()
+// IsDead says that no further event is to be expected.
+func (i *Informer) IsDead() bool {
+	return i.isStopped.Load() || i.IsUnserved.Load()
 }
 
-// allInformers has those of each manager, because all share one registry of metrics.
-var allInformers informerList
+// AllInformers has those of each manager, because all share one registry of metrics.
+var AllInformers informerList
 
 // informerList never changes a slice that it has returned.
 type informerList struct {
 	mu    sync.Mutex
-	items []*informer
+	items []*Informer
 }
 
-func (l *informerList) add(added *informer) {
+func (l *informerList) Add(added *Informer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.items = append(slices.Clone(l.items), added)
 }
 
-func (l *informerList) remove(removed *informer) {
+func (l *informerList) Remove(removed *Informer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.items = slices.DeleteFunc(slices.Clone(l.items), func(each *informer) bool { return each == removed })
+	l.items = slices.DeleteFunc(slices.Clone(l.items), func(each *Informer) bool { return each == removed })
 }
 
-func (l *informerList) list() []*informer {
+func (l *informerList) List() []*Informer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.items
 }
 
-func (i *informer) receivesWrites() bool {
+func (i *Informer) ReceivesWrites() bool {
 	// A mirror has a write before the store does, so it can't end a wait.
-	return !i.isExempt && !i.isMirrored && i.hasAnswer.Load() && !i.isUnordered.Load() && i.scope.Load() != nil
+	return !i.IsExempt && !i.isMirrored && i.hasAnswer.Load() && !i.isUnordered.Load() && i.Scope.Load() != nil
 }

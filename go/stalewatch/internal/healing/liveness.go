@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -12,15 +12,18 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
-// liveness never waits for the API server, because the kubelet counts a slow response as a failure. Each call starts a
+// Liveness never waits for the API server, because the kubelet counts a slow response as a failure. Each call starts a
 // test in the background instead, and reports what the earlier ones have shown.
-type liveness struct {
-	group *group
-	// findHungController describes a reconcile that has run for too long, or returns nothing.
-	findHungController func() string
-	elected            <-chan struct{}
+type Liveness struct {
+	Group *Group
+	// FindHungController describes a reconcile that has run for too long, or returns nothing.
+	FindHungController func() string
+	Elected            <-chan struct{}
 	isTesting          atomic.Bool
 
 	mu sync.Mutex
@@ -36,34 +39,34 @@ type liveness struct {
 type symptom struct {
 	text string
 	// frozen is set if a new watch must also deliver what this informer lacks.
-	frozen *informer
+	frozen *Informer
 }
 
-func (l *liveness) evaluate(now time.Time) error {
+func (l *Liveness) Evaluate(now time.Time) error {
 	found, informers := l.findSymptom(now)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if found.text != l.symptom || l.group.hasHadTroubleSince(l.provenFrom) {
+	if found.text != l.symptom || l.Group.hasHadTroubleSince(l.provenFrom) {
 		l.symptom = found.text
 		l.startOver()
 	}
 	if found.text != "" && !l.isTesting.Swap(true) {
 		go l.test(found, informers)
 	}
-	if found.text == "" || l.provenUntil.Sub(l.provenFrom) < stalledAfter {
+	if found.text == "" || l.provenUntil.Sub(l.provenFrom) < cachestate.StalledAfter {
 		return nil
 	}
 	err := errors.New(found.text)
 	if !l.hasLogged {
 		l.hasLogged = true
 		// The manager's endpoint only shows the reason of a check that is requested by name.
-		l.group.logger.Error(err, "Failing the liveness check")
+		l.Group.Logger.Error(err, "Failing the liveness check")
 	}
 	return err
 }
 
 // startOver needs the mutex.
-func (l *liveness) startOver() {
+func (l *Liveness) startOver() {
 	l.provenFrom = time.Time{}
 	l.provenUntil = time.Time{}
 	l.hasLogged = false
@@ -71,57 +74,57 @@ func (l *liveness) startOver() {
 
 // findSymptom returns none while any cache has a problem that a restart wouldn't fix, because a handler or a reconcile
 // may just be waiting for that cache. It also returns one informer for each API server.
-func (l *liveness) findSymptom(now time.Time) (found symptom, servers map[*group]*informer) {
-	servers = map[*group]*informer{}
-	for _, each := range allInformers.list() {
-		if each.group.ofManager() != l.group || !each.hasSentRequest.Load() {
+func (l *Liveness) findSymptom(now time.Time) (found symptom, servers map[*Group]*Informer) {
+	servers = map[*Group]*Informer{}
+	for _, each := range AllInformers.List() {
+		if each.Group.OfManager() != l.Group || !each.hasSentRequest.Load() {
 			continue
 		}
-		cached := each.scope.Load()
-		if cached == nil || !each.isSynced.Load() || each.health.lastReason() != "" {
+		cached := each.Scope.Load()
+		if cached == nil || !each.isSynced.Load() || each.Health.lastReason() != "" {
 			return symptom{}, nil
 		}
-		servers[each.group.root()] = each
-		name := fmt.Sprintf("the %s cache of %s", resourceName(cached.GroupVersionResource), each.group.name)
-		switch _, reason := each.evidence(now).decide(); {
-		case reason == "" || reason == reasonBacklog:
-		case reason == reasonBlockedHandler && l.isStandby():
+		servers[each.Group.Root()] = each
+		name := fmt.Sprintf("the %s cache of %s", apiserver.ResourceName(cached.GroupVersionResource), each.Group.Name)
+		switch _, reason := each.Evidence(now).Decide(); {
+		case reason == "" || reason == cachestate.ReasonBacklog:
+		case reason == cachestate.ReasonBlockedHandler && l.isStandby():
 			// The handler may be sending to a source.Channel, which no controller reads until this replica leads.
-		case reason == reasonSilent:
+		case reason == cachestate.ReasonSilent:
 			found = symptom{text: name + " is frozen, although a new watch works", frozen: each}
-		case reason != reasonStopped && reason != reasonBlockedHandler:
+		case reason != cachestate.ReasonStopped && reason != cachestate.ReasonBlockedHandler:
 			return symptom{}, nil
 		case found.text != "":
-		case reason == reasonStopped:
+		case reason == cachestate.ReasonStopped:
 			found.text = name + " is blocked"
 		default:
 			found.text = "an event handler of " + name + " is blocked"
 		}
 	}
 	if found.text == "" {
-		found.text = l.findHungController()
+		found.text = l.FindHungController()
 	}
 	return found, servers
 }
 
-func (l *liveness) isStandby() bool {
+func (l *Liveness) isStandby() bool {
 	select {
-	case <-l.elected:
+	case <-l.Elected:
 		return false
 	default:
 		return true
 	}
 }
 
-func (l *liveness) test(found symptom, servers map[*group]*informer) {
+func (l *Liveness) test(found symptom, servers map[*Group]*Informer) {
 	defer l.isTesting.Store(false)
 	began := time.Now()
 	// A healthy API server answers in milliseconds, and a new watch sends the changes that it already has at once.
-	ctx, cancel := context.WithTimeout(l.group.lifetime, l.group.timing.settle)
+	ctx, cancel := context.WithTimeout(l.Group.Lifetime, l.Group.Timing.Settle)
 	defer cancel()
 	hasPassed := len(servers) > 0 && (found.frozen == nil || newWatchDelivers(ctx, found.frozen))
 	for _, each := range servers {
-		_, err := each.probeVersion(ctx, "")
+		_, err := each.ProbeVersion(ctx, "")
 		hasPassed = hasPassed && err == nil
 	}
 	l.mu.Lock()
@@ -139,15 +142,15 @@ func (l *liveness) test(found symptom, servers map[*group]*informer) {
 }
 
 // newWatchDelivers is false if the API server's own cache is stuck, or if all watches are late.
-func newWatchDelivers(ctx context.Context, frozen *informer) bool {
-	version := parseVersion(frozen.progress.current().version)
+func newWatchDelivers(ctx context.Context, frozen *Informer) bool {
+	version := apiserver.ParseVersion(frozen.Progress.current().version)
 	if version == 0 {
 		return false
 	}
-	timing := frozen.group.timing
+	timing := frozen.Group.Timing
 	options := metav1.ListOptions{ResourceVersion: strconv.FormatUint(version, 10)}
-	request := frozen.source.send(ctx, options, &call{informer: frozen, isRenewal: true})
+	request := frozen.Source.send(ctx, options, &Call{informer: frozen, IsRenewal: true})
 	defer request.cancel()
-	trial := renewal{source: frozen.source, timing: timing}
-	return trial.await(ctx, request, timing.settle, timing.settle).missed != nil
+	trial := renewal{source: frozen.Source, timing: timing}
+	return trial.await(ctx, request, timing.Settle, timing.Settle).missed != nil
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -12,17 +12,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // probeFor plays a kubelet for longer than the proof takes, and returns the last result.
-func probeFor(t *testing.T, check *liveness, between func()) error {
+func probeFor(t *testing.T, check *Liveness, between func()) error {
 	var err error
 	for range 4 {
-		err = check.evaluate(time.Now())
-		(&tester{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
+		err = check.Evaluate(time.Now())
+		(&testkit.Tester{T: t}).Eventually("the test has ended", func() bool { return !check.isTesting.Load() })
 		check.mu.Lock()
 		if !check.provenFrom.IsZero() {
-			check.provenFrom = check.provenFrom.Add(-stalledAfter / 2)
+			check.provenFrom = check.provenFrom.Add(-cachestate.StalledAfter / 2)
 		}
 		check.mu.Unlock()
 		between()
@@ -34,58 +38,60 @@ func hungOrders() string { return "controller orders hangs" }
 
 func TestLivenessFailsOnlyIfARestartIsTheRemedy(t *testing.T) {
 	long := time.Now().Add(-time.Hour)
-	blockHandler := func(i *informer) { i.handlers.longestCall.Store(int64(time.Minute)) }
-	freeze := func(i *informer) { i.health.honorsTimeouts, i.health.deadWatches = true, stalledDeadWatches }
-	var check *liveness
-	hang := func(*informer) { check.findHungController = hungOrders }
+	blockHandler := func(i *Informer) { i.Handlers.longestCall.Store(int64(time.Minute)) }
+	freeze := func(i *Informer) { i.Health.honorsTimeouts, i.Health.deadWatches = true, cachestate.StalledDeadWatches }
+	var check *Liveness
+	hang := func(*Informer) { check.FindHungController = hungOrders }
 	for name, each := range map[string]struct {
-		fault func(*informer)
+		fault func(*Informer)
 		// other happens to a second cache, status is that of each request, and delivers is about a new watch.
-		other    func(*informer)
+		other    func(*Informer)
 		status   int32
 		delivers bool
 		expected string
 	}{
-		"a healthy manager":         {fault: func(*informer) {}},
-		"a blocked handler":         {fault: blockHandler, expected: "an event handler of the audited-"},
-		"a blocked store":           {fault: func(i *informer) { pointerAt[atomic.Pointer[time.Time]](&i.storeLock, "blockedSince").Store(&long) }, expected: "is blocked"},
+		"a healthy manager": {fault: func(*Informer) {}},
+		"a blocked handler": {fault: blockHandler, expected: "an event handler of the audited-"},
+		"a blocked store": {fault: func(i *Informer) {
+			testkit.PointerAt[atomic.Pointer[time.Time]](&i.storeLock, "blockedSince").Store(&long)
+		}, expected: "is blocked"},
 		"a hung reconcile":          {fault: hang, expected: "controller orders"},
 		"a frozen cache":            {fault: freeze, delivers: true, expected: "is frozen"},
 		"a stuck API server":        {fault: freeze},
 		"a hang behind a stuck one": {fault: hang, other: freeze},
 		"an outage":                 {fault: blockHandler, status: 503},
 		"throttling":                {fault: hang, status: 429},
-		"a missing permission":      {fault: hang, other: func(i *informer) { i.health.fail(failure{reason: reasonForbidden}, long) }},
-		"a missing CRD":             {fault: blockHandler, other: func(i *informer) { i.health.fail(failure{reason: reasonNotServed}, long) }},
-		"a slow start":              {fault: blockHandler, other: func(i *informer) { i.isSynced.Store(false) }},
+		"a missing permission":      {fault: hang, other: func(i *Informer) { i.Health.fail(cachestate.Failure{Reason: cachestate.ReasonForbidden}, long) }},
+		"a missing CRD":             {fault: blockHandler, other: func(i *Informer) { i.Health.fail(cachestate.Failure{Reason: cachestate.ReasonNotServed}, long) }},
+		"a slow start":              {fault: blockHandler, other: func(i *Informer) { i.isSynced.Store(false) }},
 	} {
-		var informers [2]*informer
+		var informers [2]*Informer
 		check, informers = livenessOfTwo(t, each.status, each.delivers)
 		each.fault(informers[0])
 		if each.other != nil {
 			each.other(informers[1])
 		}
-		if err := check.evaluate(time.Now()); err != nil {
+		if err := check.Evaluate(time.Now()); err != nil {
 			t.Errorf("%s: it fails without proof: %v", name, err)
 		}
-		(&tester{T: t}).eventually("the test has ended", func() bool { return !check.isTesting.Load() })
+		(&testkit.Tester{T: t}).Eventually("the test has ended", func() bool { return !check.isTesting.Load() })
 		err := probeFor(t, check, func() {})
 		if (err != nil) != (each.expected != "") || (err != nil && !strings.Contains(err.Error(), each.expected)) {
 			t.Errorf("%s: %v", name, err)
 		}
 		for _, each := range informers {
-			allInformers.remove(each)
+			AllInformers.Remove(each)
 		}
 	}
 }
 
 func TestABlockedHandlerIsNoSymptomOfAStandby(t *testing.T) {
 	check, informers := livenessOfTwo(t, 0, false)
-	defer allInformers.remove(informers[0])
-	defer allInformers.remove(informers[1])
+	defer AllInformers.Remove(informers[0])
+	defer AllInformers.Remove(informers[1])
 	elected := make(chan struct{})
-	check.elected = elected
-	informers[0].handlers.longestCall.Store(int64(time.Hour))
+	check.Elected = elected
+	informers[0].Handlers.longestCall.Store(int64(time.Hour))
 	if err := probeFor(t, check, func() {}); err != nil {
 		t.Error("the standby fails:", err)
 	}
@@ -97,34 +103,34 @@ func TestABlockedHandlerIsNoSymptomOfAStandby(t *testing.T) {
 func TestAFailedRequestOfTheProgramStartsTheProofOver(t *testing.T) {
 	for status, fails := range map[int]bool{http.StatusTooManyRequests: false, http.StatusGatewayTimeout: false, http.StatusConflict: true} {
 		check, informers := livenessOfTwo(t, 0, false)
-		check.findHungController = hungOrders
+		check.FindHungController = hungOrders
 		err := probeFor(t, check, func() {
-			check.group.noteResponse(httptest.NewRequest(http.MethodPut, "/", nil), &http.Response{StatusCode: status}, nil)
+			check.Group.NoteResponse(httptest.NewRequest(http.MethodPut, "/", nil), &http.Response{StatusCode: status}, nil)
 		})
 		if (err != nil) != fails {
 			t.Errorf("with responses of %d: %v", status, err)
 		}
 		for _, each := range informers {
-			allInformers.remove(each)
+			AllInformers.Remove(each)
 		}
 	}
 }
 
-func livenessOfTwo(t *testing.T, status int32, delivers bool) (*liveness, [2]*informer) {
-	var informers [2]*informer
+func livenessOfTwo(t *testing.T, status int32, delivers bool) (*Liveness, [2]*Informer) {
+	var informers [2]*Informer
 	for index := range informers {
-		each := auditedInformer(t, func(fakeList) (versionList, error) {
+		each := auditedInformer(t, func(fakeList) (apiserver.VersionList, error) {
 			if status != 0 {
-				return versionList{}, statusError(status, "")
+				return apiserver.VersionList{}, testkit.StatusError(status, "")
 			}
 			return pageOf("20", nil), nil
 		})
 		informers[index] = each
-		each.group = informers[0].group
+		each.Group = informers[0].Group
 		observeSource(each, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) {
 			events := watch.NewFakeWithChanSize(1, false)
 			if delivers {
-				events.Add(withVersion("missed", "11"))
+				events.Add(testkit.WithVersion("missed", "11"))
 			} else {
 				events.Stop()
 			}
@@ -133,15 +139,15 @@ func livenessOfTwo(t *testing.T, status int32, delivers bool) (*liveness, [2]*in
 		each.isSynced.Store(true)
 		each.hasSentRequest.Store(true)
 		each.running.Do(func() {})
-		each.poller.isIdle.Store(true)
+		each.Poller.isIdle.Store(true)
 		each.snapshot.Store(&snapshot{})
-		allInformers.add(each)
+		AllInformers.Add(each)
 	}
-	home := informers[0].group
-	home.lifetime = context.Background()
-	home.timing.tick = time.Millisecond
-	home.timing.settle = patience
+	home := informers[0].Group
+	home.Lifetime = context.Background()
+	home.Timing.Tick = time.Millisecond
+	home.Timing.Settle = testkit.Patience
 	elected := make(chan struct{})
 	close(elected)
-	return &liveness{group: home, findHungController: func() string { return "" }, elected: elected}, informers
+	return &Liveness{Group: home, FindHungController: func() string { return "" }, Elected: elected}, informers
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/locks"
 )
 
 // idlePolls is how many times longer an idle informer waits for its next poll. That poll still comes well before any
@@ -35,8 +38,8 @@ const (
 	pollNever
 )
 
-// wake is cheap enough to call for every event.
-func (p *poller) wake() {
+// Wake is cheap enough to call for every event.
+func (p *poller) Wake() {
 	if p.isWoken.Load() || p.isWoken.Swap(true) {
 		return
 	}
@@ -46,9 +49,9 @@ func (p *poller) wake() {
 	case p.poll == nil:
 		p.isWoken.Store(false)
 	case p.timer == nil:
-		p.timer = time.AfterFunc(untilTick(p.period), p.run)
+		p.timer = time.AfterFunc(clock.UntilTick(p.period), p.run)
 	case p.isIdle.Swap(false) && p.timer.Stop():
-		p.timer.Reset(untilTick(p.period))
+		p.timer.Reset(clock.UntilTick(p.period))
 	}
 }
 
@@ -68,29 +71,29 @@ func (p *poller) run() {
 	isIdle := next == pollRarely && !wasWoken && !p.isWoken.Load()
 	p.isIdle.Store(isIdle)
 	if isIdle {
-		p.timer.Reset(untilTick(idlePolls * p.period))
+		p.timer.Reset(clock.UntilTick(idlePolls * p.period))
 	} else if next != pollNever {
 		// A poll that ran late still gets a fair period, because an informer remembers removals for only two.
-		p.timer.Reset(p.period/2 + untilTickAfter(p.period, p.period/2))
+		p.timer.Reset(p.period/2 + clock.UntilTickAfter(p.period, p.period/2))
 	}
 }
 
 // poll finds what no event tells: that a wait has reached its limit, that a bookmark or a new list has passed a write,
 // and that the informer has stopped.
-func (i *informer) poll() nextPoll {
-	seen := i.look(readLimit)
+func (i *Informer) poll() nextPoll {
+	seen := i.look(locks.ReadLimit)
 	i.isSynced.Store(i.hasSynced())
-	neverRan := i.group.ofManager().hasEnded() && !i.isSynced.Load() && !i.hasSentRequest.Load()
+	neverRan := i.Group.OfManager().HasEnded() && !i.isSynced.Load() && !i.hasSentRequest.Load()
 	if seen.isStopped || neverRan {
 		i.isStopped.Store(true)
-		allInformers.remove(i)
+		AllInformers.Remove(i)
 	}
 	// An informer that has synced without a call of its source has another one.
 	if !i.hasAnswer.Load() && i.isSynced.Load() {
-		i.revealing.Do(func() { go i.source.revealScope() })
+		i.revealing.Do(func() { go i.Source.revealScope() })
 	}
-	i.writes.checkAll(i.advance(seen, time.Now()))
-	isHandling := i.handlers.poll(time.Now())
+	i.Writes.CheckAll(i.advance(seen, time.Now()))
+	isHandling := i.Handlers.Poll(time.Now())
 	i.logState(time.Now())
 	switch {
 	case i.isStopped.Load():
@@ -103,12 +106,12 @@ func (i *informer) poll() nextPoll {
 }
 
 // isAtRest is true if only a new event, write or request could change what a poll finds. Only poll calls it.
-func (i *informer) isAtRest() bool {
+func (i *Informer) isAtRest() bool {
 	// Without its watches, the package sees neither an informer's bookmarks nor its end.
-	if !i.source.hasWatched.Load() || !i.isSynced.Load() || i.loggedReason != "" || !i.health.isWatching() {
+	if !i.Source.hasWatched.Load() || !i.isSynced.Load() || i.loggedReason != "" || !i.Health.isWatching() {
 		return false
 	}
-	if i.progress.isBehind() || !i.writes.isSettled() {
+	if i.Progress.isBehind() || !i.Writes.IsSettled() {
 		return false
 	}
 	i.mu.Lock()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -9,6 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 // This file has the requests that ask about a type without reading its objects.
@@ -20,42 +23,42 @@ const (
 	uncountedObjects = 50_000
 )
 
-// probeVersion returns the version of a list for a single name, which costs etcd one lookup. With anyVersion, that's
+// ProbeVersion returns the version of a list for a single name, which costs etcd one lookup. With AnyVersion, that's
 // the version of the watch cache. With an empty one it's etcd's, and since Kubernetes 1.31, the request also makes a
 // healthy watch cache catch up.
-func (i *informer) probeVersion(ctx context.Context, from string) (uint64, error) {
-	whole := i.scope.Load()
-	byName := whole.with(nameField, probedName)
+func (i *Informer) ProbeVersion(ctx context.Context, from string) (uint64, error) {
+	whole := i.Scope.Load()
+	byName := whole.With(apiserver.NameField, probedName)
 	// Cluster-scoped types may reject the namespace, and some aggregated APIs any selector.
-	candidates := []*scope{byName, whole}
-	if whole.namespace == "" {
-		candidates = []*scope{byName.with(namespaceField, metav1.NamespaceDefault), byName, whole}
+	candidates := []*apiserver.Scope{byName, whole}
+	if whole.Namespace == "" {
+		candidates = []*apiserver.Scope{byName.With(apiserver.NamespaceField, metav1.NamespaceDefault), byName, whole}
 	}
 	for index := int(i.rejectedProbes.Load()); ; index++ {
-		list, err := i.group.listVersions(ctx, candidates[index], metav1.ListOptions{Limit: 1, ResourceVersion: from})
+		list, err := i.Group.ListVersions(ctx, candidates[index], metav1.ListOptions{Limit: 1, ResourceVersion: from})
 		if apierrors.IsBadRequest(err) && index+1 < len(candidates) {
 			continue
 		}
 		if err == nil {
 			i.rejectedProbes.Store(int32(index))
 		}
-		return parseVersion(list.ResourceVersion), err
+		return apiserver.ParseVersion(list.ResourceVersion), err
 	}
 }
 
 // countWithoutSelectors reads one object, because the API server then reports how many more there are.
-func (i *informer) countWithoutSelectors(ctx context.Context) (int, error) {
-	unfiltered := *i.scope.Load()
-	unfiltered.labels = labels.Everything()
-	unfiltered.fields = fields.Everything()
-	list, err := i.group.listVersions(ctx, &unfiltered, metav1.ListOptions{Limit: 1})
+func (i *Informer) countWithoutSelectors(ctx context.Context) (int, error) {
+	unfiltered := *i.Scope.Load()
+	unfiltered.Labels = labels.Everything()
+	unfiltered.Fields = fields.Everything()
+	list, err := i.Group.ListVersions(ctx, &unfiltered, metav1.ListOptions{Limit: 1})
 	switch {
-	case err != nil && !failureOf(err).isRefusal():
+	case err != nil && !cachestate.FailureOf(err).IsRefusal():
 		return 0, err
 	case err == nil && list.Continue == "":
-		return len(list.objects), nil
+		return len(list.Objects), nil
 	case err == nil && list.RemainingItemCount != nil:
-		return len(list.objects) + int(*list.RemainingItemCount), nil
+		return len(list.Objects) + int(*list.RemainingItemCount), nil
 	default:
 		return uncountedObjects, nil
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"cmp"
@@ -10,6 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 // progress is what the lists and watches of an informer have delivered, and the proof that the API server has more.
@@ -46,27 +49,27 @@ func (p *progress) current() position {
 func (p *progress) lastChange() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return parseVersion(p.changed)
+	return apiserver.ParseVersion(p.changed)
 }
 
-// beginList is also for a watch with initial events.
-func (p *progress) beginList() {
+// BeginList is also for a watch with initial events.
+func (p *progress) BeginList() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version = ""
 }
 
-func (p *progress) notePage(page runtime.Object, now time.Time) {
+func (p *progress) NotePage(page runtime.Object, now time.Time) {
 	list, err := meta.ListAccessor(page)
 	if err != nil {
 		return
 	}
 	if list.GetContinue() == "" {
-		p.endList(list.GetResourceVersion(), now)
+		p.EndList(list.GetResourceVersion(), now)
 	}
 }
 
-func (p *progress) endList(version string, now time.Time) {
+func (p *progress) EndList(version string, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version = version
@@ -80,8 +83,8 @@ func (p *progress) endList(version string, now time.Time) {
 	p.needsList = false
 }
 
-// noteEvent returns false for a bookmark that repeats the version, as those of a stuck API server do.
-func (p *progress) noteEvent(kind watch.EventType, version string, now time.Time) (hasMoved bool) {
+// NoteEvent returns false for a bookmark that repeats the version, as those of a stuck API server do.
+func (p *progress) NoteEvent(kind watch.EventType, version string, now time.Time) (hasMoved bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if kind == watch.Bookmark && version == p.version {
@@ -97,15 +100,15 @@ func (p *progress) noteEvent(kind watch.EventType, version string, now time.Time
 	return true
 }
 
-func (p *progress) addTo(found *evidence, now time.Time) {
+func (p *progress) addTo(found *cachestate.Evidence, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	found.isRewound = p.isRewound
+	found.IsRewound = p.isRewound
 	if !p.behindSince.IsZero() {
-		found.missing = max(found.missing, now.Sub(p.behindSince))
+		found.Missing = max(found.Missing, now.Sub(p.behindSince))
 	}
 	if now.Before(p.silentUntil) {
-		found.failure = cmp.Or(found.failure, reasonSilent)
-		found.failing = max(found.failing, stalledAfter)
+		found.Failure = cmp.Or(found.Failure, cachestate.ReasonSilent)
+		found.Failing = max(found.Failing, cachestate.StalledAfter)
 	}
 }

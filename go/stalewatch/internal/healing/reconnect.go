@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -25,16 +25,16 @@ const (
 // one ends when a write shows that the API server is back. The gate would otherwise hold that object for a minute.
 func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	// Without a context or a manager, nothing would end the attempts when the informer stops.
-	if ctx.Done() == nil && !s.informer.group.hasManager {
-		return s.openWatch(ctx, options)
+	if ctx.Done() == nil && !s.informer.Group.HasManager {
+		return s.OpenWatch(ctx, options)
 	}
 	backoff := utilwait.Backoff{Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt}
 	if ctx.Done() == nil {
 		backoff.Cap = maxDelayWithoutContext
 	}
 	for {
-		opened, err := s.openWatch(ctx, options)
-		if !utilnet.IsConnectionRefused(err) || !s.informer.group.renews || !s.informer.isSynced.Load() {
+		opened, err := s.OpenWatch(ctx, options)
+		if !utilnet.IsConnectionRefused(err) || !s.informer.Group.renews || !s.informer.isSynced.Load() {
 			return opened, err
 		}
 		s.informer.awaitWrite(ctx, backoff.Step())
@@ -45,8 +45,8 @@ func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.Li
 }
 
 // awaitWrite returns when the API server has accepted a write of the informer's type, or after the limit.
-func (i *informer) awaitWrite(ctx context.Context, limit time.Duration) {
-	before := i.writes.lastWritten()
-	hasWritten := func(context.Context) (bool, error) { return i.writes.lastWritten() != before, nil }
-	_ = utilwait.PollUntilContextTimeout(ctx, i.group.timing.tick, limit, false, hasWritten)
+func (i *Informer) awaitWrite(ctx context.Context, limit time.Duration) {
+	before := i.Writes.LastWritten()
+	hasWritten := func(context.Context) (bool, error) { return i.Writes.LastWritten() != before, nil }
+	_ = utilwait.PollUntilContextTimeout(ctx, i.Group.Timing.Tick, limit, false, hasWritten)
 }

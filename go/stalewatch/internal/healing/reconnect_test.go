@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -18,7 +18,7 @@ func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 	errSecond := errors.New("the second attempt")
 	for first, expected := range map[error]error{syscall.ECONNREFUSED: errSecond, syscall.EPIPE: syscall.EPIPE} {
 		idle := idleInformer()
-		idle.group.renews, idle.group.timing = true, defaultTiming
+		idle.Group.renews, idle.Group.Timing = true, defaultTiming
 		idle.isSynced.Store(true)
 		results := []error{first, errSecond}
 		observeSource(idle, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) {
@@ -26,7 +26,7 @@ func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 			results = results[1:]
 			return nil, err
 		}})
-		if _, err := idle.source.WatchWithContext(context.Background(), metav1.ListOptions{}); !errors.Is(err, expected) {
+		if _, err := idle.Source.WatchWithContext(context.Background(), metav1.ListOptions{}); !errors.Is(err, expected) {
 			t.Errorf("after %v: got %v", first, err)
 		}
 	}
@@ -34,12 +34,12 @@ func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 
 func TestAWriteEndsTheBackoff(t *testing.T) {
 	idle := idleInformer()
-	idle.group.timing.tick = time.Millisecond
+	idle.Group.Timing.Tick = time.Millisecond
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	go func() {
 		for ctx.Err() == nil {
-			idle.writes.(*fakeWrites).written.Add(1)
+			idle.Writes.(*fakeWrites).written.Add(1)
 		}
 	}()
 	idle.awaitWrite(ctx, time.Hour)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -8,6 +8,10 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/flowcontrol"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 const (
@@ -65,26 +69,26 @@ func (p *progress) awaitsList() bool {
 }
 
 // claimRelist returns the reason for a list, or nothing if there is no proof or the rate forbids it.
-func (p *progress) claimRelist(found evidence, watchAge time.Duration, now time.Time) string {
+func (p *progress) claimRelist(found cachestate.Evidence, watchAge time.Duration, now time.Time) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	staysMissing := found.missing >= stalledAfter && now.Sub(p.relistedAt) >= relistGap
-	if isDue := found.isRewound || p.hasLostEvents || staysMissing; !isDue || !relistRate.TryAccept() {
+	staysMissing := found.Missing >= cachestate.StalledAfter && now.Sub(p.relistedAt) >= relistGap
+	if isDue := found.IsRewound || p.hasLostEvents || staysMissing; !isDue || !relistRate.TryAccept() {
 		return ""
 	}
 	p.relistedAt = now
 	p.needsList = true
-	if found.isRewound {
+	if found.IsRewound {
 		return relistRewind
 	}
 	// If even a new watch has not delivered the change, the one after the list is unlikely to work.
-	if staysMissing && found.unchanged >= stalledAfter && watchAge < found.missing {
+	if staysMissing && found.Unchanged >= cachestate.StalledAfter && watchAge < found.Missing {
 		p.silentUntil = now.Add(silenceHolds)
 	}
 	return relistVerification
 }
 
-func (p *progress) lastRelist() (askedAt time.Time, isPending bool) {
+func (p *progress) LastRelist() (askedAt time.Time, isPending bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.relistedAt, p.needsList
@@ -95,37 +99,37 @@ func (p *progress) lastRelist() (askedAt time.Time, isPending bool) {
 func (p *progress) isAfterList(stored uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return parseVersion(p.listed) <= stored && stored <= parseVersion(p.version)
+	return apiserver.ParseVersion(p.listed) <= stored && stored <= apiserver.ParseVersion(p.version)
 }
 
 // relist looks for proof that the cache is stale, and returns true if it has told client-go to list.
 func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
 	informer := w.informer
-	found := evidence{cacheLag: informer.lag(now)}
-	informer.progress.addTo(&found, now)
+	found := cachestate.Evidence{CacheLag: informer.Lag(now)}
+	informer.Progress.addTo(&found, now)
 	// A list would only join the queue of a store that is behind its watch.
-	if found.backlog > w.timing.settle {
+	if found.Backlog > w.timing.Settle {
 		return false
 	}
-	informer.audit.runIfDue(ctx, w.quiet, now)
+	informer.Audit.runIfDue(ctx, w.quiet, now)
 	// A new watch or a new connection may still bring the missing change, and costs less.
-	if !found.isRewound && w.renewal != nil && informer.health.deadInARow() < stalledDeadWatches {
+	if !found.IsRewound && w.renewal != nil && informer.Health.deadInARow() < cachestate.StalledDeadWatches {
 		return false
 	}
-	reason := informer.progress.claimRelist(found, now.Sub(w.openedAt), now)
+	reason := informer.Progress.claimRelist(found, now.Sub(w.openedAt), now)
 	if reason == "" {
 		return false
 	}
-	informer.logger().Info("Relisting stale cache", "type", informer.kind, "reason", reason)
-	informer.count(relists, reason)
-	informer.count(watchRestarts, restartRelist, purposeCache)
+	informer.Logger().Info("Relisting stale cache", "type", informer.kind, "reason", reason)
+	informer.Count(telemetry.Relists, reason)
+	informer.Count(telemetry.WatchRestarts, restartRelist, PurposeCache)
 	w.sendError(ctx, errRelist)
 	return true
 }
 
-// relistedSince returns when the package last asked for a list, once a store with this version has taken that in.
-func (i *informer) relistedSince(stored uint64) time.Time {
-	if askedAt, isPending := i.progress.lastRelist(); !isPending && i.progress.isAfterList(stored) {
+// RelistedSince returns when the package last asked for a list, once a store with this version has taken that in.
+func (i *Informer) RelistedSince(stored uint64) time.Time {
+	if askedAt, isPending := i.Progress.LastRelist(); !isPending && i.Progress.isAfterList(stored) {
 		return askedAt
 	}
 	return time.Time{}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -9,38 +9,40 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
-// watchTiming says when a watch works, and when it is replaced.
-type watchTiming struct {
-	tick time.Duration
-	// settle is the time after which an open watch works, and has delivered what was waiting for it.
-	settle time.Duration
-	// quiet, plus up to jitter, is the time without a new version after which a watch is renewed. It is longer than the
+// WatchTiming says when a watch works, and when it is replaced.
+type WatchTiming struct {
+	Tick time.Duration
+	// Settle is the time after which an open watch works, and has delivered what was waiting for it.
+	Settle time.Duration
+	// Quiet, plus up to jitter, is the time without a new version after which a watch is renewed. It is longer than the
 	// usual minute between two bookmarks.
-	quiet  time.Duration
+	Quiet  time.Duration
 	jitter time.Duration
-	// trial is the timeout of a renewal's first watch. A watch may outlive its timeout by grace.
-	trial time.Duration
-	grace time.Duration
-	// patience adds to grace wherever a watch that is only very late would otherwise never deliver.
-	patience time.Duration
-	// listIdle is how long a streamed list may stand still.
-	listIdle time.Duration
-	// secondLook is the time after which an audit confirms a difference, or checks a relist.
-	secondLook time.Duration
+	// Trial is the timeout of a renewal's first watch. A watch may outlive its timeout by grace.
+	Trial time.Duration
+	Grace time.Duration
+	// Patience adds to grace wherever a watch that is only very late would otherwise never deliver.
+	Patience time.Duration
+	// ListIdle is how long a streamed list may stand still.
+	ListIdle time.Duration
+	// SecondLook is the time after which an audit confirms a difference, or checks a relist.
+	SecondLook time.Duration
 }
 
-var defaultTiming = watchTiming{
-	tick:       time.Second,
-	settle:     5 * time.Second,
-	quiet:      70 * time.Second,
+var defaultTiming = WatchTiming{
+	Tick:       time.Second,
+	Settle:     5 * time.Second,
+	Quiet:      70 * time.Second,
 	jitter:     20 * time.Second,
-	trial:      30 * time.Second,
-	grace:      25 * time.Second,
-	patience:   145 * time.Second,
-	listIdle:   30 * time.Second,
-	secondLook: 10 * time.Second,
+	Trial:      30 * time.Second,
+	Grace:      25 * time.Second,
+	Patience:   145 * time.Second,
+	ListIdle:   30 * time.Second,
+	SecondLook: 10 * time.Second,
 }
 
 // deadWatchesPerConnection keeps a fault that a new connection doesn't fix from causing one after another.
@@ -63,7 +65,7 @@ const (
 //   - If it does none of these, it's dead. The old watch stays, and the next trial starts.
 type renewal struct {
 	source  *observedSource
-	timing  watchTiming
+	timing  WatchTiming
 	options metav1.ListOptions
 	cancel  context.CancelFunc
 	result  chan replacement
@@ -75,14 +77,14 @@ type replacement struct {
 	request *watchRequest
 	// missed is its first change, if it has delivered one.
 	missed   *watch.Event
-	failed   failure
+	failed   cachestate.Failure
 	hasEnded bool
 	isSilent bool
 }
 
 // renew starts a renewal from the version in the options. The replacement ends with cancel too.
 func (s *observedSource) renew(ctx context.Context, options metav1.ListOptions) *renewal {
-	started := &renewal{source: s, timing: s.informer.group.timing, options: options, result: make(chan replacement, 1)}
+	started := &renewal{source: s, timing: s.informer.Group.Timing, options: options, result: make(chan replacement, 1)}
 	ctx, started.cancel = context.WithCancel(ctx)
 	go func() { started.result <- started.run(ctx) }()
 	return started
@@ -91,11 +93,11 @@ func (s *observedSource) renew(ctx context.Context, options metav1.ListOptions) 
 func (r *renewal) run(ctx context.Context) replacement {
 	informer := r.source.informer
 	options := r.options
-	seconds := int64(r.timing.trial.Seconds())
+	seconds := int64(r.timing.Trial.Seconds())
 	options.TimeoutSeconds = &seconds
 	needsNewConnection := false
 	for {
-		sent := &call{informer: informer, isRenewal: true}
+		sent := &Call{informer: informer, IsRenewal: true}
 		sent.needsNewConnection.Store(needsNewConnection)
 		trial := r.source.send(ctx, options, sent)
 		found := r.await(ctx, trial, r.trialLimit(), r.trialLimit())
@@ -105,26 +107,26 @@ func (r *renewal) run(ctx context.Context) replacement {
 		trial.cancel()
 		switch {
 		case found.hasEnded:
-			informer.health.noteAlive(time.Since(trial.sentAt) >= trial.timeout-r.timing.settle)
+			informer.Health.noteAlive(time.Since(trial.sentAt) >= trial.timeout-r.timing.Settle)
 			return r.openSuccessor(ctx)
 		case !found.isSilent:
 			return found
 		}
-		needsNewConnection = informer.health.noteDead()%deadWatchesPerConnection == 1 && informer.claimConnectionOf(sent)
+		needsNewConnection = informer.Health.noteDead()%deadWatchesPerConnection == 1 && informer.claimConnectionOf(sent)
 	}
 }
 
 func (r *renewal) trialLimit() time.Duration {
-	if r.source.informer.health.deadInARow() < stalledDeadWatches {
-		return r.timing.trial + r.timing.grace
+	if r.source.informer.Health.deadInARow() < cachestate.StalledDeadWatches {
+		return r.timing.Trial + r.timing.Grace
 	}
-	return r.timing.trial + r.timing.grace + r.timing.patience
+	return r.timing.Trial + r.timing.Grace + r.timing.Patience
 }
 
 // openSuccessor waits until the watch has settled, because the API server can accept it and then send an error.
 func (r *renewal) openSuccessor(ctx context.Context) replacement {
-	successor := r.source.send(ctx, r.options, &call{informer: r.source.informer, isRenewal: true})
-	found := r.await(ctx, successor, r.timing.grace, r.timing.settle)
+	successor := r.source.send(ctx, r.options, &Call{informer: r.source.informer, IsRenewal: true})
+	found := r.await(ctx, successor, r.timing.Grace, r.timing.Settle)
 	if found.isSilent && successor.isAnswered() && successor.err == nil {
 		return replacement{request: successor}
 	}
@@ -144,7 +146,7 @@ func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, 
 	if request.err != nil {
 		return r.failed(request.err)
 	}
-	deadline := time.After(max(forEvents-time.Since(request.sentAt), r.timing.settle))
+	deadline := time.After(max(forEvents-time.Since(request.sentAt), r.timing.Settle))
 	for {
 		select {
 		case <-ctx.Done():
@@ -156,14 +158,14 @@ func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, 
 			case ctx.Err() != nil:
 				return replacement{}
 			case !isOpen:
-				return replacement{hasEnded: time.Since(request.sentAt) >= r.timing.settle}
+				return replacement{hasEnded: time.Since(request.sentAt) >= r.timing.Settle}
 			case event.Type == watch.Error:
 				return r.failed(apierrors.FromObject(event.Object))
 			case event.Type == watch.Bookmark:
-				r.source.informer.health.noteAlive(true)
+				r.source.informer.Health.noteAlive(true)
 			default:
 				// A change that has only just happened is about to reach the old watch too.
-				time.Sleep(r.timing.tick)
+				time.Sleep(r.timing.Tick)
 				return replacement{request: request, missed: &event}
 			}
 		}
@@ -171,21 +173,21 @@ func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, 
 }
 
 func (r *renewal) failed(err error) replacement {
-	failed := failureOf(err)
-	r.source.informer.logger().V(1).Info("Cannot renew quiet watch", "reason", failed.label)
+	failed := cachestate.FailureOf(err)
+	r.source.informer.Logger().V(1).Info("Cannot renew quiet watch", "reason", failed.Label)
 	return replacement{failed: failed}
 }
 
 // claimConnectionOf returns true for the first dead watch on a connection, which all informers may share.
-func (i *informer) claimConnectionOf(dead *call) bool {
+func (i *Informer) claimConnectionOf(dead *Call) bool {
 	connection := dead.connection.Load()
 	if connection == nil {
 		return false
 	}
-	before := i.group.root().retiredConnection.Swap(connection)
+	before := i.Group.Root().retiredConnection.Swap(connection)
 	if before != nil && *before == *connection {
 		return false
 	}
-	i.logger().Info("Moving to a new connection after a dead watch")
+	i.Logger().Info("Moving to a new connection after a dead watch")
 	return true
 }

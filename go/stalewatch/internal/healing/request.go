@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -23,14 +23,14 @@ type watchRequest struct {
 }
 
 // send starts a watch, which ends with the context or with cancel.
-func (s *observedSource) send(ctx context.Context, options metav1.ListOptions, sent *call) *watchRequest {
+func (s *observedSource) send(ctx context.Context, options metav1.ListOptions, sent *Call) *watchRequest {
 	request := &watchRequest{sentAt: time.Now(), timeout: timeoutOf(options), answered: make(chan struct{})}
 	sent.lifetime, request.cancel = context.WithCancel(ctx)
 	go func() {
 		inner, err := observeCall(sent.lifetime, sent, options, s.next.WatchWithContext)
 		if request.err = err; err == nil {
 			request.events = inner.ResultChan()
-			context.AfterFunc(sent.lifetime, func() { stopAndDrain(inner, s.informer.group.timing.settle) })
+			context.AfterFunc(sent.lifetime, func() { stopAndDrain(inner, s.informer.Group.Timing.Settle) })
 		}
 		close(request.answered)
 	}()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"context"
@@ -17,13 +17,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // observedSource passes on the lists and watches of an informer. controller-runtime tells NewInformer neither the
 // namespace nor the selectors, but the URLs of these requests have both. So each request gets a mark, by which the
 // transport knows its informer.
 type observedSource struct {
-	informer *informer
+	informer *Informer
 	next     contextSource
 	// dropsContext is true with controller-runtime 0.20, and for a program's own source, which may.
 	dropsContext bool
@@ -35,14 +40,14 @@ type observedSource struct {
 	hasStuckCache atomic.Bool
 }
 
-func observeSource(informer *informer, source toolscache.ListerWatcher) toolscache.ListerWatcher {
+func observeSource(informer *Informer, source toolscache.ListerWatcher) toolscache.ListerWatcher {
 	next, hasContext := source.(contextSource)
 	if !hasContext {
 		next = sourceWithoutContext{source}
 	}
-	dropsContext := !hasContext || !informer.group.hasManager
-	informer.source = &observedSource{informer: informer, next: next, dropsContext: dropsContext}
-	return toListWatch(informer.source)
+	dropsContext := !hasContext || !informer.Group.HasManager
+	informer.Source = &observedSource{informer: informer, next: next, dropsContext: dropsContext}
+	return toListWatch(informer.Source)
 }
 
 // scopeOnlyVersion marks a watch that the transport answers itself, without a request to the API server.
@@ -52,9 +57,9 @@ const scopeOnlyVersion = "stalewatch-scope"
 // assumes the namespace and the selectors of the cache's options, which a watch of this source shows to the transport.
 func (s *observedSource) revealScope() {
 	options := metav1.ListOptions{ResourceVersion: scopeOnlyVersion}
-	events, err := observeCall(context.Background(), &call{informer: s.informer}, options, s.next.WatchWithContext)
+	events, err := observeCall(context.Background(), &Call{informer: s.informer}, options, s.next.WatchWithContext)
 	if err != nil {
-		s.informer.logger().Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
+		s.informer.Logger().Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
 			"let NewInformer use the ListerWatcher that it gets")
 		return
 	}
@@ -62,33 +67,33 @@ func (s *observedSource) revealScope() {
 }
 
 func (s *observedSource) ListWithContext(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	if _, isPending := s.informer.progress.lastRelist(); isPending && options.ResourceVersion != "" {
+	if _, isPending := s.informer.Progress.LastRelist(); isPending && options.ResourceVersion != "" {
 		return nil, errRelist
 	}
-	return s.list(ctx, options)
+	return s.List(ctx, options)
 }
 
-func (s *observedSource) list(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+func (s *observedSource) List(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 	informer := s.informer
 	if s.hasWatched.Load() {
-		informer.health.expectStep(reasonUnreachable, time.Now())
-		defer func() { informer.health.expectStep(reasonStopped, time.Now()) }()
+		informer.Health.expectStep(cachestate.ReasonUnreachable, time.Now())
+		defer func() { informer.Health.expectStep(cachestate.ReasonStopped, time.Now()) }()
 	}
-	requestedAt := currentMoment()
-	page, err := observeCall(ctx, &call{informer: informer}, options, s.next.ListWithContext)
+	requestedAt := clock.Now()
+	page, err := observeCall(ctx, &Call{informer: informer}, options, s.next.ListWithContext)
 	if err != nil {
-		failed := failureOf(err)
-		informer.health.fail(failed, time.Now())
-		informer.count(listFailures, failed.label, purposeCache)
+		failed := cachestate.FailureOf(err)
+		informer.Health.fail(failed, time.Now())
+		informer.Count(telemetry.ListFailures, failed.Label, PurposeCache)
 		return page, err
 	}
 	if options.Continue == "" {
-		informer.progress.beginList()
-		informer.overlay.beginList(options, requestedAt)
+		informer.Progress.BeginList()
+		informer.Overlay.BeginList(options, requestedAt)
 		informer.isUnordered.Store(!hasOrderedVersions(page))
 	}
-	informer.overlay.notePage(page)
-	informer.progress.notePage(page, time.Now())
+	informer.Overlay.NotePage(page)
+	informer.Progress.NotePage(page, time.Now())
 	return page, nil
 }
 
@@ -97,23 +102,23 @@ func hasOrderedVersions(page runtime.Object) bool {
 	isOrdered := true
 	_ = meta.EachListItem(page, func(item runtime.Object) error {
 		first, isObject := item.(metav1.Object)
-		isOrdered = isObject && versionOf(first) > 0
+		isOrdered = isObject && apiserver.VersionOf(first) > 0
 		return io.EOF
 	})
 	return isOrdered
 }
 
-func (s *observedSource) openWatch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+func (s *observedSource) OpenWatch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	informer := s.informer
 	if !informer.isFollowed.Load() {
-		return observeCall(ctx, &call{informer: informer}, options, s.next.WatchWithContext)
+		return observeCall(ctx, &Call{informer: informer}, options, s.next.WatchWithContext)
 	}
 	s.hasWatched.Store(true)
 	observed := s.planWatch(options, time.Now())
-	if _, isPending := informer.progress.lastRelist(); isPending && observed.isListing {
+	if _, isPending := informer.Progress.LastRelist(); isPending && observed.isListing {
 		// Only a plain list can bypass that cache and read etcd. It needs more memory, so it comes second.
 		if s.hasStuckCache.Swap(false) {
-			return nil, errNoWatchList
+			return nil, ErrNoWatchList
 		}
 		// Without a version, the initial events are consistent.
 		observed.options.ResourceVersion = ""
@@ -126,40 +131,40 @@ func (s *observedSource) openWatch(ctx context.Context, options metav1.ListOptio
 
 func observeCall[result any](
 	ctx context.Context,
-	sent *call,
+	sent *Call,
 	options metav1.ListOptions,
 	send func(context.Context, metav1.ListOptions) (result, error),
 ) (result, error) {
 	informer := sent.informer
 	informer.noteRunning()
-	bypassesTransport := informer.hasAnswer.Load() && informer.scope.Load() == nil
-	if informer.source.dropsContext && !bypassesTransport {
+	bypassesTransport := informer.hasAnswer.Load() && informer.Scope.Load() == nil
+	if informer.Source.dropsContext && !bypassesTransport {
 		unmark := markPageSize(sent, &options)
 		defer unmark()
 	}
-	answer, err := send(context.WithValue(ctx, callKey{}, sent), options)
-	if apierrors.IsNotFound(err) && !sent.isRenewal {
-		informer.isUnserved.Store(true)
+	answer, err := send(context.WithValue(ctx, CallKey{}, sent), options)
+	if apierrors.IsNotFound(err) && !sent.IsRenewal {
+		informer.IsUnserved.Store(true)
 	} else if err == nil {
-		informer.isUnserved.Store(false)
-		if isFirst := !informer.hasAnswer.Swap(true); isFirst && informer.scope.Load() == nil {
+		informer.IsUnserved.Store(false)
+		if isFirst := !informer.hasAnswer.Swap(true); isFirst && informer.Scope.Load() == nil {
 			informer.logUnseenRequests()
 		}
 	}
 	return answer, err
 }
 
-func (i *informer) logUnseenRequests() {
+func (i *Informer) logUnseenRequests() {
 	const problem = "No reconcile waits for an informer, because Stalewatch does not see its requests: "
-	if !i.group.hasManager {
-		i.logger().Error(nil, problem+"build its client from the wrapped rest.Config, and pass on its ListOptions")
+	if !i.Group.HasManager {
+		i.Logger().Error(nil, problem+"build its client from the wrapped rest.Config, and pass on its ListOptions")
 		return
 	}
-	i.logger().Error(nil, problem+"create the cache with the rest.Config and the HTTPClient that NewCache gets")
+	i.Logger().Error(nil, problem+"create the cache with the rest.Config and the HTTPClient that NewCache gets")
 }
 
-// callKey is the usual mark: a value in the context of the request.
-type callKey struct{}
+// CallKey is the usual mark: a value in the context of the request.
+type CallKey struct{}
 
 // Without a context, only the ListOptions reach the transport. The mark is then a page size that no program uses, and
 // the transport restores the real one. Should a mark bypass the transport, the first list merely comes in one page.
@@ -172,11 +177,11 @@ var (
 )
 
 type pageSizeMark struct {
-	call  *call
+	call  *Call
 	limit int64
 }
 
-func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
+func markPageSize(sent *Call, options *metav1.ListOptions) (unmark func()) {
 	original := pageSizeMark{call: sent, limit: options.Limit}
 	options.Limit = firstPageSizeMark + pageSizeMarkCount.Add(1)
 	key := strconv.FormatInt(options.Limit, 10)
@@ -184,13 +189,13 @@ func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
 	return func() { pageSizeMarks.Delete(key) }
 }
 
-// senderOf returns the informer's call that has sent a GET, or nil. It also returns the request to pass on.
-func (g *group) senderOf(request *http.Request) (*call, *http.Request) {
+// SenderOf returns the informer's call that has sent a GET, or nil. It also returns the request to pass on.
+func (g *Group) SenderOf(request *http.Request) (*Call, *http.Request) {
 	query := request.URL.Query()
 	found, _ := pageSizeMarks.Load(query.Get("limit"))
 	mark, ok := found.(pageSizeMark)
-	if !ok || mark.call.informer.group.root() != g.root() {
-		if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.group.root() == g.root() {
+	if !ok || mark.call.informer.Group.Root() != g.Root() {
+		if sender, ok := request.Context().Value(CallKey{}).(*Call); ok && sender.informer.Group.Root() == g.Root() {
 			return sender, request
 		}
 		return nil, request

@@ -1,30 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/locks"
 )
 
-// cacheView is what an informer knows of one key.
-type cacheView struct {
-	// cached is nil if the store lacks the key.
-	cached metav1.Object
-	// reached is a version up to which the store has all changes of the key.
-	reached uint64
-	// removed is zero unless the key has recently left the store.
-	removed removal
-	// isBlocked means that the store can't be read, so cached says nothing.
-	isBlocked bool
+// CacheView is what an informer knows of one key.
+type CacheView struct {
+	// Cached is nil if the store lacks the key.
+	Cached metav1.Object
+	// Reached is a version up to which the store has all changes of the key.
+	Reached uint64
+	// Removed is zero unless the key has recently left the store.
+	Removed Removal
+	// IsBlocked means that the store can't be read, so cached says nothing.
+	IsBlocked bool
 }
 
-// removal is the event with which an object has left a store.
-type removal struct {
-	uid     types.UID
-	version uint64
+// Removal is the event with which an object has left a store.
+type Removal struct {
+	Uid     types.UID
+	Version uint64
 }
 
 // informerStatus and readableStore are what the package reads of client-go's informer, or else of a relay's mirror.
@@ -47,9 +50,9 @@ type storeEntry struct {
 	version string
 }
 
-func (i *informer) readStore(key string, limit time.Duration) (storeEntry, bool) {
-	return readBehind(&i.storeLock, limit, func() storeEntry {
-		store := i.store()
+func (i *Informer) readStore(key string, limit time.Duration) (storeEntry, bool) {
+	return locks.ReadBehind(&i.storeLock, limit, func() storeEntry {
+		store := i.Store()
 		// The version comes first, so that the object is at least as new.
 		version := storeVersion(store)
 		item, _, _ := store.GetByKey(key)
@@ -58,39 +61,39 @@ func (i *informer) readStore(key string, limit time.Duration) (storeEntry, bool)
 	})
 }
 
-// get returns nil if the store lacks the key, or is blocked.
-func (i *informer) get(key string) metav1.Object {
-	entry, _ := i.readStore(key, readLimit)
+// Get returns nil if the store lacks the key, or is blocked.
+func (i *Informer) Get(key string) metav1.Object {
+	entry, _ := i.readStore(key, locks.ReadLimit)
 	return entry.object
 }
 
 // reached returns a version up to which the store has all changes. The caller holds the mutex.
-func (i *informer) reached(ofStore string) uint64 {
+func (i *Informer) reached(ofStore string) uint64 {
 	if ofStore != "" {
-		return parseVersion(ofStore)
+		return apiserver.ParseVersion(ofStore)
 	}
 	return i.backlog.stored
 }
 
-// view returns what the informer knows of a key. seen is the version of an event for that key, or 0.
-func (i *informer) view(key string, seen uint64) cacheView {
+// View returns what the informer knows of a key. seen is the version of an event for that key, or 0.
+func (i *Informer) View(key string, seen uint64) CacheView {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	removed, ok := i.removals[key]
 	if !ok {
 		removed = i.olderRemovals[key]
 	}
-	entry, isRead := i.readStore(key, readLimit)
-	reached := max(seen, removed.version, i.reached(entry.version))
-	return cacheView{reached: reached, cached: entry.object, removed: removed, isBlocked: !isRead}
+	entry, isRead := i.readStore(key, locks.ReadLimit)
+	reached := max(seen, removed.Version, i.reached(entry.version))
+	return CacheView{Reached: reached, Cached: entry.object, Removed: removed, IsBlocked: !isRead}
 }
 
-// items returns false if the store is blocked.
-func (i *informer) items() ([]any, bool) {
-	return readBehind(&i.storeLock, readLimit, i.store().List)
+// Items returns false if the store is blocked.
+func (i *Informer) Items() ([]any, bool) {
+	return locks.ReadBehind(&i.storeLock, locks.ReadLimit, i.Store().List)
 }
 
-// keys is for a scrape, and returns false if the store is blocked.
-func (i *informer) keys() ([]string, bool) {
-	return readBehind(&i.storeLock, scrapeLimit, i.store().ListKeys)
+// Keys is for a scrape, and returns false if the store is blocked.
+func (i *Informer) Keys() ([]string, bool) {
+	return locks.ReadBehind(&i.storeLock, locks.ScrapeLimit, i.Store().ListKeys)
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
 import (
 	"cmp"
@@ -12,10 +12,15 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
-// errNoWatchList makes client-go send a plain list.
-var errNoWatchList = apierrors.NewBadRequest("Stalewatch asks for a plain list, because a streamed one has failed")
+// ErrNoWatchList makes client-go send a plain list.
+var ErrNoWatchList = apierrors.NewBadRequest("Stalewatch asks for a plain list, because a streamed one has failed")
 
 // idleTicks is how many ticks the watch of an idle informer may sleep through, and so how late its audit may be.
 const idleTicks = 5
@@ -25,8 +30,8 @@ const idleTicks = 5
 // watch at the last version.
 type observedWatch struct {
 	source   *observedSource
-	informer *informer
-	timing   watchTiming
+	informer *Informer
+	timing   WatchTiming
 	options  metav1.ListOptions
 	out      chan watch.Event
 	cancel   context.CancelFunc
@@ -56,7 +61,7 @@ type observedWatch struct {
 
 // planWatch returns a watch that is yet to be requested.
 func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *observedWatch {
-	timing := s.informer.group.timing
+	timing := s.informer.Group.Timing
 	return &observedWatch{
 		source:    s,
 		informer:  s.informer,
@@ -68,21 +73,21 @@ func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *o
 		openedAt:  now,
 		version:   options.ResourceVersion,
 		movedAt:   now,
-		quiet:     timing.quiet + rand.N(timing.jitter+1),
+		quiet:     timing.Quiet + rand.N(timing.jitter+1),
 		isListing: options.SendInitialEvents != nil && *options.SendInitialEvents,
 	}
 }
 
 // open sends the request, and returns its error. If nothing answers, it returns in time for run to deal with that.
 func (w *observedWatch) open(ctx context.Context) error {
-	health := &w.informer.health
+	health := &w.informer.Health
 	// A proxy may keep the headers back until the first event.
-	health.expectStep(reasonUnreachable, w.openedAt.Add(w.request.timeout))
+	health.expectStep(cachestate.ReasonUnreachable, w.openedAt.Add(w.request.timeout))
 	ctx, w.cancel = context.WithCancel(ctx)
-	w.request = w.source.send(ctx, w.options, &call{informer: w.informer})
+	w.request = w.source.send(ctx, w.options, &Call{informer: w.informer})
 	limit := w.quiet
 	if w.isListing {
-		limit = w.timing.listIdle
+		limit = w.timing.ListIdle
 	}
 	for isRetrying := true; isRetrying && !w.request.isAnswered(); {
 		select {
@@ -97,7 +102,7 @@ func (w *observedWatch) open(ctx context.Context) error {
 	}
 	if err := w.takeAnswer(ctx); err != nil {
 		w.cancel()
-		health.expectStep(reasonStopped, time.Now())
+		health.expectStep(cachestate.ReasonStopped, time.Now())
 		return err
 	}
 	go w.run(ctx)
@@ -117,10 +122,10 @@ func (w *observedWatch) takeAnswer(ctx context.Context) error {
 	}
 	w.events = w.request.events
 	if w.isListing {
-		w.informer.progress.beginList()
-		w.informer.overlay.beginList(w.options, momentOf(w.request.sentAt))
+		w.informer.Progress.BeginList()
+		w.informer.Overlay.BeginList(w.options, clock.Of(w.request.sentAt))
 	}
-	w.informer.isUnwatchable.Store(false)
+	w.informer.IsUnwatchable.Store(false)
 	w.expectEvent()
 	return nil
 }
@@ -139,8 +144,8 @@ func (w *observedWatch) run(ctx context.Context) {
 	w.forward(ctx)
 	w.cancelRenewal()
 	w.cancel()
-	w.informer.health.expectStep(reasonStopped, time.Now())
-	w.informer.poller.wake()
+	w.informer.Health.expectStep(cachestate.ReasonStopped, time.Now())
+	w.informer.Poller.Wake()
 	close(w.out)
 	close(w.ended)
 }
@@ -154,7 +159,7 @@ func (w *observedWatch) forward(ctx context.Context) {
 		default:
 		}
 	}
-	ticker := time.AfterFunc(w.timing.tick, wake)
+	ticker := time.AfterFunc(w.timing.Tick, wake)
 	defer ticker.Stop()
 	defer context.AfterFunc(ctx, wake)()
 	for {
@@ -184,31 +189,31 @@ func (w *observedWatch) forward(ctx context.Context) {
 // untilNextTick lets the watch of an idle informer tick less often, except just before and after the start of a
 // renewal, which is when a frozen watch gets replaced.
 func (w *observedWatch) untilNextTick(now time.Time) time.Duration {
-	slowTick := idleTicks * w.timing.tick
+	slowTick := idleTicks * w.timing.Tick
 	renewsAt := w.movedAt.Add(w.quiet)
 	if w.nextRenewalAt.After(renewsAt) {
 		renewsAt = w.nextRenewalAt
 	}
-	if !w.informer.poller.isIdle.Load() || now.Sub(renewsAt).Abs() < slowTick {
-		return untilTick(w.timing.tick)
+	if !w.informer.Poller.isIdle.Load() || now.Sub(renewsAt).Abs() < slowTick {
+		return clock.UntilTick(w.timing.Tick)
 	}
-	return untilTick(slowTick)
+	return clock.UntilTick(slowTick)
 }
 
 func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
 	// Once client-go has the object, a Transform may change it.
 	now := time.Now()
-	hasMoved := w.noteEvent(event, now)
+	hasMoved := w.NoteEvent(event, now)
 	if hasMoved {
-		w.informer.poller.wake()
+		w.informer.Poller.Wake()
 	}
 	select {
 	case w.out <- event:
 	default:
-		w.informer.pressure.beginWait(momentOf(now))
+		w.informer.pressure.beginWait(clock.Of(now))
 		w.send(ctx, event)
 		now = time.Now()
-		w.informer.pressure.endWait(momentOf(now))
+		w.informer.pressure.endWait(clock.Of(now))
 	}
 	if hasMoved {
 		w.movedAt = now
@@ -221,13 +226,13 @@ func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
 func (w *observedWatch) expectEvent() {
 	reason := ""
 	if w.isListing {
-		reason = reasonSilent
+		reason = cachestate.ReasonSilent
 	}
-	w.informer.health.expectStep(reason, w.movedAt)
+	w.informer.Health.expectStep(reason, w.movedAt)
 }
 
 func (w *observedWatch) send(ctx context.Context, event watch.Event) {
-	w.informer.health.expectStep(reasonStopped, time.Now())
+	w.informer.Health.expectStep(cachestate.ReasonStopped, time.Now())
 	select {
 	case w.out <- event:
 	case <-ctx.Done():
@@ -238,7 +243,7 @@ func (w *observedWatch) sendError(ctx context.Context, err *apierrors.StatusErro
 	w.send(ctx, watch.Event{Type: watch.Error, Object: err.ErrStatus.DeepCopy()})
 }
 
-func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bool) {
+func (w *observedWatch) NoteEvent(event watch.Event, now time.Time) (hasMoved bool) {
 	object, err := meta.Accessor(event.Object)
 	if err != nil {
 		return false
@@ -246,18 +251,18 @@ func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bo
 	w.hasDelivered = true
 	w.version = object.GetResourceVersion()
 	if !w.isListing {
-		w.informer.group.root().events.announce(event, w.informer.scope.Load())
+		w.informer.Group.Root().Events.Announce(event, w.informer.Scope.Load())
 	}
-	w.informer.overlay.noteEvent(event.Type, object, w.informer.scope.Load(), w.isListing)
-	hasMoved = w.informer.progress.noteEvent(event.Type, w.version, now)
+	w.informer.Overlay.NoteEvent(event.Type, object, w.informer.Scope.Load(), w.isListing)
+	hasMoved = w.informer.Progress.NoteEvent(event.Type, w.version, now)
 	isBookmark := event.Type == watch.Bookmark
-	if !isBookmark && parseVersion(w.version) == 0 {
+	if !isBookmark && apiserver.ParseVersion(w.version) == 0 {
 		w.informer.isUnordered.Store(true)
 	}
 	if isBookmark && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true" {
 		w.isListing = false
-		w.informer.progress.endList(w.version, now)
-		w.informer.overlay.endList(w.version)
+		w.informer.Progress.EndList(w.version, now)
+		w.informer.Overlay.EndList(w.version)
 		hasMoved = true
 	} else if isBookmark {
 		w.source.sendsBookmarks.Store(true)
@@ -266,45 +271,45 @@ func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bo
 		w.isEndDue = w.isEndDue || event.Type != watch.Added
 		return !w.isEndDue
 	}
-	w.informer.health.noteAlive(isBookmark)
+	w.informer.Health.noteAlive(isBookmark)
 	return hasMoved
 }
 
 func (w *observedWatch) noteError(err error) {
-	failed := failureOf(err)
-	if w.isListing && failed.mayRefuseWatchList() {
+	failed := cachestate.FailureOf(err)
+	if w.isListing && failed.MayRefuseWatchList() {
 		return
 	}
 	if apierrors.IsMethodNotSupported(err) {
 		// The list before this watch has worked, and that is all that the type offers.
-		w.informer.health.noteOpen()
-		if !w.informer.isUnwatchable.Swap(true) {
-			w.informer.logger().Info("Resource type cannot be watched, listing it periodically")
+		w.informer.Health.noteOpen()
+		if !w.informer.IsUnwatchable.Swap(true) {
+			w.informer.Logger().Info("Resource type cannot be watched, listing it periodically")
 		}
 		return
 	}
-	if w.isListing && failed.label == labelVersionTooLarge && w.options.ResourceVersion == "" {
+	if w.isListing && failed.Label == cachestate.LabelVersionTooLarge && w.options.ResourceVersion == "" {
 		w.source.hasStuckCache.Store(true)
 	}
-	w.informer.health.fail(failed, time.Now())
-	w.informer.count(watchRestarts, failed.label, purposeCache)
+	w.informer.Health.fail(failed, time.Now())
+	w.informer.Count(telemetry.WatchRestarts, failed.Label, PurposeCache)
 }
 
 // noteEnd is for an end without an error. client-go also turns a request without a response into such a watch.
 func (w *observedWatch) noteEnd(now time.Time) {
-	health := &w.informer.health
+	health := &w.informer.Health
 	label := restartEnded
 	switch age, timeout := now.Sub(w.openedAt), w.request.timeout; {
-	case w.isListing, !w.hasDelivered && age < w.timing.settle:
+	case w.isListing, !w.hasDelivered && age < w.timing.Settle:
 		label = restartEndedEarly
-		reason := cmp.Or(health.lastReason(), reasonServerError)
-		health.fail(failure{reason: reason, message: "the watch has ended early"}, now)
-	case timeout > 0 && age >= timeout-w.timing.settle:
+		reason := cmp.Or(health.lastReason(), cachestate.ReasonServerError)
+		health.fail(cachestate.Failure{Reason: reason, Message: "the watch has ended early"}, now)
+	case timeout > 0 && age >= timeout-w.timing.Settle:
 		health.noteAlive(true)
 	default:
 		health.noteOpen()
 	}
-	w.informer.count(watchRestarts, label, purposeCache)
+	w.informer.Count(telemetry.WatchRestarts, label, PurposeCache)
 }
 
 // tick returns true if the watch must end.
@@ -316,13 +321,13 @@ func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
 	if w.isListing {
 		return w.giveUpList(ctx, now)
 	}
-	if now.Sub(w.openedAt) < w.timing.settle {
+	if now.Sub(w.openedAt) < w.timing.Settle {
 		return false
 	}
 	if w.events != nil && !w.isInDoubt {
-		w.informer.health.noteOpen()
+		w.informer.Health.noteOpen()
 	}
-	if w.informer.group.renews {
+	if w.informer.Group.renews {
 		w.renew(ctx, now)
 		// Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is
 		// busy.
@@ -336,11 +341,11 @@ func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
 // giveUpList returns true if it has told client-go to send a plain list. A proxy or an aggregated API may drop the
 // bookmark that ends the initial events, and client-go would wait for it forever.
 func (w *observedWatch) giveUpList(ctx context.Context, now time.Time) bool {
-	if now.Sub(w.movedAt) < w.timing.listIdle {
+	if now.Sub(w.movedAt) < w.timing.ListIdle {
 		return false
 	}
-	w.informer.logger().Info("Falling back to a plain list, because the streamed list doesn't end")
-	w.sendError(ctx, errNoWatchList)
+	w.informer.Logger().Info("Falling back to a plain list, because the streamed list doesn't end")
+	w.sendError(ctx, ErrNoWatchList)
 	return true
 }
 
@@ -356,7 +361,7 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 	}
 	isQuiet := now.Sub(w.movedAt) >= w.quiet && !now.Before(w.nextRenewalAt)
 	// From an empty version or 0, a watch would start with all objects. Where versions have no order, any watch may.
-	canResume := parseVersion(w.version) > 0 && !w.informer.isUnordered.Load() && !w.isExpired()
+	canResume := apiserver.ParseVersion(w.version) > 0 && !w.informer.isUnordered.Load() && !w.isExpired()
 	if isQuiet && canResume {
 		options := w.options
 		options.ResourceVersion = w.version
@@ -368,13 +373,13 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 
 func (w *observedWatch) endRenewal(ctx context.Context, found replacement, now time.Time) {
 	w.nextRenewalAt = now.Add(w.quiet)
-	if found.failed.label == labelExpired {
+	if found.failed.Label == cachestate.LabelExpired {
 		w.expiredVersion = w.version
 	}
 	// An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer answers.
-	w.isInDoubt = found.failed.reason == reasonUnreachable
+	w.isInDoubt = found.failed.Reason == cachestate.ReasonUnreachable
 	if w.isInDoubt {
-		w.informer.health.fail(found.failed, now)
+		w.informer.Health.fail(found.failed, now)
 	}
 	if found.request == nil {
 		// The old watch may be frozen, and should heal soon after the outage that has made the renewal fail.
@@ -393,11 +398,11 @@ func (w *observedWatch) endRenewal(ctx context.Context, found replacement, now t
 	w.hasDelivered = false
 	w.expectEvent()
 	if found.missed == nil {
-		w.informer.count(watchRenewals, renewalQuiet)
+		w.informer.Count(telemetry.WatchRenewals, renewalQuiet)
 		return
 	}
-	w.informer.count(watchRenewals, renewalMissedChanges)
-	w.informer.logger().Info("Replaced a watch that had missed changes")
+	w.informer.Count(telemetry.WatchRenewals, renewalMissedChanges)
+	w.informer.Logger().Info("Replaced a watch that had missed changes")
 	w.pass(ctx, *found.missed)
 }
 
@@ -405,7 +410,7 @@ func (w *observedWatch) cancelRenewal() {
 	if w.renewal != nil {
 		w.renewal.cancel()
 		w.renewal = nil
-		w.informer.count(watchRenewals, renewalQuiet)
+		w.informer.Count(telemetry.WatchRenewals, renewalQuiet)
 	}
 }
 
@@ -415,9 +420,9 @@ func (w *observedWatch) isExpired() bool {
 
 // isOverdue is true for a silent watch that has outlived its timeout, although no renewal has found a better one.
 func (w *observedWatch) isOverdue(now time.Time) bool {
-	limit := w.request.timeout + w.timing.grace
+	limit := w.request.timeout + w.timing.Grace
 	if !w.isExpired() {
-		limit += w.timing.patience
+		limit += w.timing.Patience
 	}
-	return w.request.timeout > 0 && now.Sub(w.openedAt) >= limit && now.Sub(w.movedAt) >= w.timing.grace
+	return w.request.timeout > 0 && now.Sub(w.openedAt) >= limit && now.Sub(w.movedAt) >= w.timing.Grace
 }

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package healing
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+)
 
 // The values of the label "change".
 const (
@@ -13,45 +19,45 @@ const (
 
 // The values of the label "purpose".
 const (
-	purposeCache = "cache"
+	PurposeCache = "cache"
 	purposeHead  = "head"
 )
 
-// The reasons for the restart of a watch, besides failureLabels.
+// The reasons for the restart of a watch, besides FailureLabels.
 const (
 	restartEnded      = "ended"
 	restartEndedEarly = "ended_early"
 	restartRelist     = "relist"
 )
 
-func seriesOf(cached *scope, of *prometheus.CounterVec, labels ...string) prometheus.Counter {
+func seriesOf(cached *apiserver.Scope, of *prometheus.CounterVec, labels ...string) prometheus.Counter {
 	return of.WithLabelValues(append([]string{cached.Group, cached.Version, cached.Resource}, labels...)...)
 }
 
-func (i *informer) count(of *prometheus.CounterVec, labels ...string) {
-	if scope := i.scope.Load(); scope != nil {
+func (i *Informer) Count(of *prometheus.CounterVec, labels ...string) {
+	if scope := i.Scope.Load(); scope != nil {
 		seriesOf(scope, of, labels...).Inc()
 	}
 }
 
 // createCacheSeries lets the series of a type start at 0, because a rate misses the first increase of a new series.
-func (g *group) createCacheSeries(cached *scope) {
-	seriesOf(cached, watchRenewals, renewalQuiet)
-	seriesOf(cached, watchRenewals, renewalMissedChanges)
-	seriesOf(cached, relists, relistRewind)
-	seriesOf(cached, relists, relistVerification)
+func (g *Group) createCacheSeries(cached *apiserver.Scope) {
+	seriesOf(cached, telemetry.WatchRenewals, renewalQuiet)
+	seriesOf(cached, telemetry.WatchRenewals, renewalMissedChanges)
+	seriesOf(cached, telemetry.Relists, relistRewind)
+	seriesOf(cached, telemetry.Relists, relistVerification)
 	for _, label := range []string{restartEnded, restartEndedEarly, restartRelist} {
-		seriesOf(cached, watchRestarts, label, purposeCache)
+		seriesOf(cached, telemetry.WatchRestarts, label, PurposeCache)
 	}
-	if g.auditEvery > 0 {
+	if g.AuditEvery > 0 {
 		for _, change := range []string{changeAdded, changeUpdated, changeDeleted} {
-			seriesOf(cached, missedEvents, change)
+			seriesOf(cached, telemetry.MissedEvents, change)
 		}
 	}
-	seriesOf(cached, listFailures, labelVersionTooLarge, purposeHead)
-	for _, label := range failureLabels {
-		seriesOf(cached, watchRestarts, label, purposeCache)
-		seriesOf(cached, listFailures, label, purposeCache)
-		seriesOf(cached, listFailures, label, purposeHead)
+	seriesOf(cached, telemetry.ListFailures, cachestate.LabelVersionTooLarge, purposeHead)
+	for _, label := range cachestate.FailureLabels {
+		seriesOf(cached, telemetry.WatchRestarts, label, PurposeCache)
+		seriesOf(cached, telemetry.ListFailures, label, PurposeCache)
+		seriesOf(cached, telemetry.ListFailures, label, purposeHead)
 	}
 }

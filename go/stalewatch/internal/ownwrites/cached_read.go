@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"cmp"
@@ -16,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
 // cachedType identifies the informers that serve a read. A cache has separate ones for each form of a type.
@@ -26,9 +28,9 @@ type cachedType struct {
 }
 
 // typeOf takes an object or a list. The kind is empty if the scheme lacks it.
-func (k *tracker) typeOf(object runtime.Object) cachedType {
+func (k *Tracker) typeOf(object runtime.Object) cachedType {
 	var found cachedType
-	found.GroupVersionKind, _ = kindOf(object, k.scheme)
+	found.GroupVersionKind, _ = apiserver.KindOf(object, k.Scheme)
 	if _, isObject := object.(metav1.Object); !isObject && meta.IsListType(object) {
 		found.Kind = strings.TrimSuffix(found.Kind, "List")
 	}
@@ -46,32 +48,32 @@ type cachedRead struct {
 	// key has no name for a List.
 	key types.NamespacedName
 	// options is nil for a Get.
-	options *listOptions
+	options *ListOptions
 }
 
-// listOptions narrow a List. The zero value selects everything.
-type listOptions struct {
-	namespace     string
-	labelSelector labels.Selector
-	fieldSelector fields.Selector
-	limit         int
+// ListOptions narrow a List. The zero value selects everything.
+type ListOptions struct {
+	Namespace     string
+	LabelSelector labels.Selector
+	FieldSelector fields.Selector
+	Limit         int
 }
 
 // indexFunc returns the values of an indexed field.
-type indexFunc func(apiObject) []string
+type indexFunc func(apiserver.Object) []string
 
 // affectingWrites returns the missing writes that could change the result, and that the overlay lacks.
-func (r cachedRead) affectingWrites(from *table) []*ownWrite {
+func (r cachedRead) affectingWrites(from *table) []*Row {
 	// Selectors are evaluated without the mutex, because an index function is the program's own code.
-	return slices.DeleteFunc(r.awaited(from), func(missing *ownWrite) bool {
+	return slices.DeleteFunc(r.awaited(from), func(missing *Row) bool {
 		return r.options != nil && !r.mayChange(missing)
 	})
 }
 
-func (r cachedRead) awaited(from *table) []*ownWrite {
+func (r cachedRead) awaited(from *table) []*Row {
 	from.mu.Lock()
 	defer from.mu.Unlock()
-	var found []*ownWrite
+	var found []*Row
 	if r.options == nil {
 		// The cache ignores the namespace of a cluster-scoped type.
 		found = appendAwaited(found, from.writes[r.key.Name])
@@ -88,7 +90,7 @@ func (r cachedRead) awaited(from *table) []*ownWrite {
 	return found
 }
 
-func appendAwaited(to, writes []*ownWrite) []*ownWrite {
+func appendAwaited(to, writes []*Row) []*Row {
 	for _, row := range writes {
 		if row.isAwaited() {
 			to = append(to, row)
@@ -98,12 +100,12 @@ func appendAwaited(to, writes []*ownWrite) []*ownWrite {
 }
 
 // mayChange is true if the object matches before or after the write, since it may be entering or leaving.
-func (r cachedRead) mayChange(missing *ownWrite) bool {
+func (r cachedRead) mayChange(missing *Row) bool {
 	switch {
-	case missing.previous != nil && r.selects(missing.table, missing.previous) != noMatch:
+	case missing.previous != nil && r.selects(missing.table, missing.previous) != apiserver.NoMatch:
 		return true
 	case missing.result != nil:
-		return r.selects(missing.table, missing.result) != noMatch
+		return r.selects(missing.table, missing.result) != apiserver.NoMatch
 	case missing.object != nil:
 		return r.selectsLabels(missing.object)
 	case missing.previous != nil:
@@ -115,25 +117,25 @@ func (r cachedRead) mayChange(missing *ownWrite) bool {
 }
 
 func (r cachedRead) selectsLabels(object metav1.Object) bool {
-	selector := r.options.labelSelector
+	selector := r.options.LabelSelector
 	return selector == nil || selector.Matches(labels.Set(object.GetLabels()))
 }
 
 // selects says whether a List returns the object.
-func (r cachedRead) selects(holder *table, object *candidate) match {
+func (r cachedRead) selects(holder *table, object *candidate) apiserver.Match {
 	if (r.key.Namespace != "" && r.key.Namespace != object.GetNamespace()) || !r.selectsLabels(object) {
-		return noMatch
+		return apiserver.NoMatch
 	}
-	result := certainMatch
-	if r.options.fieldSelector == nil {
+	result := apiserver.CertainMatch
+	if r.options.FieldSelector == nil {
 		return result
 	}
-	for _, required := range r.options.fieldSelector.Requirements() {
+	for _, required := range r.options.FieldSelector.Requirements() {
 		values, isKnown := object.indexValues(holder, required.Field)
 		if !isKnown {
-			result = possibleMatch
+			result = apiserver.PossibleMatch
 		} else if !slices.Contains(values, required.Value) {
-			return noMatch
+			return apiserver.NoMatch
 		}
 	}
 	return result
@@ -148,7 +150,7 @@ type indexKey struct {
 // candidate is an object that isn't in a store's indexes. It remembers what the program's index functions return for
 // it, because each List of a busy controller asks again.
 type candidate struct {
-	apiObject
+	apiserver.Object
 	mu     sync.Mutex
 	values map[string][]string
 }
@@ -165,7 +167,7 @@ func (c *candidate) indexValues(holder *table, field string) (values []string, i
 	}
 	// The function may rely on the cache's Transform, which a write that reads wait for hasn't been through.
 	defer func() { _ = recover() }()
-	values = extract.(indexFunc)(c.apiObject)
+	values = extract.(indexFunc)(c.Object)
 	if c.values == nil {
 		c.values = map[string][]string{}
 	}

@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"encoding/json"
@@ -15,6 +15,10 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // fakeStore is both the status and the store of an informer that never runs.
@@ -33,28 +37,28 @@ func (f *fakeStore) LastStoreSyncResourceVersion() string { return strconv.Itoa(
 
 // idleTable belongs to an informer of ConfigMaps that selects the label gold. Writes can't enter its overlay.
 func idleTable() *table {
-	of, _ := newGroup("idle", &rest.Config{}, healingPolicy{pollPeriod: math.MaxInt64})
-	idle := newInformer(of, "", false)
-	newTracker(of, scheme.Scheme, writePolicy{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}}).track(idle, &corev1.ConfigMap{}, false)
+	of, _ := healing.NewGroup("idle", &rest.Config{}, healing.Policy{PollPeriod: math.MaxInt64})
+	idle := healing.NewInformer(of, "", false)
+	NewTracker(of, scheme.Scheme, Policy{Limits: Limits{Wait: defaultMaxWait, Doubt: maxDoubt}}).Track(idle, &corev1.ConfigMap{}, false)
 	store := &fakeStore{Store: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
-	idle.followMirror(store, store, nil)
-	allInformers.remove(idle)
-	idle.scope.Store(&scope{labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), fields: fields.Everything()})
-	*pointerAt[time.Time](idle, "startedAt") = time.Now()
-	*pointerAt[time.Time](idle, "movedAt") = time.Now()
+	idle.FollowMirror(store, store, nil)
+	healing.AllInformers.Remove(idle)
+	idle.Scope.Store(&apiserver.Scope{Labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), Fields: fields.Everything()})
+	*testkit.PointerAt[time.Time](idle, "startedAt") = time.Now()
+	*testkit.PointerAt[time.Time](idle, "movedAt") = time.Now()
 	return tableOf(idle)
 }
 
 // overlaidTable has listed at version 1.
 func overlaidTable() *table {
 	idle := idleTable()
-	idle.tracker.noteCache(true)
-	idle.overlay.endList("1")
+	idle.tracker.NoteCache(true)
+	idle.overlay.EndList("1")
 	return idle
 }
 
 func (t *table) stored() *fakeStore {
-	return t.informer.store().(*fakeStore)
+	return t.informer.Store().(*fakeStore)
 }
 
 // put stores an object, but delivers no event.
@@ -63,24 +67,24 @@ func (t *table) put(object *corev1.ConfigMap) {
 }
 
 // await takes the response to a write that can't enter the overlay.
-func (t *table) await(writes []write, before metav1.Object) []*ownWrite {
-	return (&ownWrite{table: t, before: before}).answer(writes)
+func (t *table) await(writes []write, before metav1.Object) []*Row {
+	return (&Row{table: t, before: before}).answer(writes)
 }
 
-func (t *table) awaitUpdate(object *corev1.ConfigMap) []*ownWrite {
+func (t *table) awaitUpdate(object *corev1.ConfigMap) []*Row {
 	return t.await([]write{writeOf(object, false)}, nil)
 }
 
 func (t *table) expectState(in *testing.T, now time.Time, expected string) {
 	in.Helper()
-	if actual, _ := t.informer.evidence(now).decide(); actual != expected {
+	if actual, _ := t.informer.Evidence(now).Decide(); actual != expected {
 		in.Errorf("the state is %s, expected %s", actual, expected)
 	}
 }
 
 // send begins a write. Its result takes the response, and says whether reads show it.
 func (t *table) send(method, name string) func(response runtime.Object) bool {
-	answer := t.sendTo(method, target{name: name})
+	answer := t.sendTo(method, apiserver.Target{Name: name})
 	return func(response runtime.Object) bool {
 		rows := answer(response)
 		return len(rows) == 0 || rows[0].state() >= writeShown
@@ -88,10 +92,10 @@ func (t *table) send(method, name string) func(response runtime.Object) bool {
 }
 
 // sendTo is like send, but its result takes nil for a lost response, and returns the rows of the table.
-func (t *table) sendTo(method string, written target) func(response runtime.Object) []*ownWrite {
+func (t *table) sendTo(method string, written apiserver.Target) func(response runtime.Object) []*Row {
 	sent := t.beginWrite(written)
 	inFlight := sent.flight
-	return func(response runtime.Object) []*ownWrite {
+	return func(response runtime.Object) []*Row {
 		defer t.overlay.endFlight(inFlight)
 		if response == nil {
 			return sent.answer(unknownWrite(written))
@@ -104,5 +108,5 @@ func (t *table) sendTo(method string, written target) func(response runtime.Obje
 // shownAt returns what a read of the key would, or nil.
 func (t *table) shownAt(key string) metav1.Object {
 	found, _ := t.overlay.lookUp(key)
-	return found.resolve(t.informer.get(key))
+	return found.resolve(t.informer.Get(key))
 }

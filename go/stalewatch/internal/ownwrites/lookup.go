@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -10,6 +10,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // This file asks the API server about the writes that a response doesn't explain, if their events are late.
@@ -48,7 +51,7 @@ type lookup struct {
 
 // lookups is a table's queue, which its mutex guards.
 type lookups struct {
-	due       []*ownWrite
+	due       []*Row
 	isRunning bool
 	// paidAt is when the lists so far have been paid off.
 	paidAt time.Time
@@ -63,16 +66,16 @@ func (l *lookups) pause(now time.Time) time.Duration {
 }
 
 func (l *lookups) dropFinished() {
-	l.due = slices.DeleteFunc(l.due, func(row *ownWrite) bool {
+	l.due = slices.DeleteFunc(l.due, func(row *Row) bool {
 		return row.state() >= writeShown || row.lookup.plannedAt.IsZero()
 	})
 }
 
 // requestLookups is for the writes that a read or a reconcile is waiting for. It ignores those of other informers.
-func (t *table) requestLookups(writes []*ownWrite) {
+func (t *table) requestLookups(writes []*Row) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	isLate := sync.OnceValue(func() bool { return t.lacksWriteSince(time.Now().Add(-t.tracker.limits.event)) })
+	isLate := sync.OnceValue(func() bool { return t.lacksWriteSince(time.Now().Add(-t.tracker.Limits.Event)) })
 	for _, row := range writes {
 		if row.table == t {
 			t.planLookup(row, row.lookup.readsBack && isLate())
@@ -81,12 +84,12 @@ func (t *table) requestLookups(writes []*ownWrite) {
 }
 
 // planLookup gives the event a short time, unless the watch is known to be slower. The caller holds the mutex.
-func (t *table) planLookup(row *ownWrite, isLate bool) {
+func (t *table) planLookup(row *Row, isLate bool) {
 	isWanted := row.lookup.readsBack || (row.state() == writeUnknown && row.lookup.lacking == nil)
 	if !isWanted || row.state() >= writeShown || row.lookup.isRefused || !row.lookup.plannedAt.IsZero() {
 		return
 	}
-	delay := t.tracker.limits.event - time.Since(row.since)
+	delay := t.tracker.Limits.Event - time.Since(row.since)
 	if isLate {
 		delay = 0
 	}
@@ -103,7 +106,7 @@ func (t *table) lacksWriteSince(since time.Time) bool {
 }
 
 // lookUpAfter needs the mutex.
-func (t *table) lookUpAfter(row *ownWrite, delay time.Duration) {
+func (t *table) lookUpAfter(row *Row, delay time.Duration) {
 	row.lookup.plannedAt = time.Now()
 	time.AfterFunc(delay, func() {
 		t.mu.Lock()
@@ -143,10 +146,10 @@ func (t *table) runLookups() {
 
 // batch has the writes that one list is for.
 type batch struct {
-	rows      []*ownWrite
+	rows      []*Row
 	readsBack bool
 	// scope keeps the informer's selectors, because they decide what it will hold, and a permission can depend on them.
-	scope *scope
+	scope *apiserver.Scope
 	// needsHead means that the API server's version may make the list unnecessary.
 	needsHead bool
 }
@@ -154,20 +157,20 @@ type batch struct {
 // covers says whether the list is about the key, apart from the informer's own selectors.
 func (b batch) covers(key string) bool {
 	namespace, name, _ := toolscache.SplitMetaNamespaceKey(key)
-	only, isByName := b.scope.fields.RequiresExactMatch(nameField)
-	return (b.scope.namespace == "" || b.scope.namespace == namespace) && (!isByName || name == only)
+	only, isByName := b.scope.Fields.RequiresExactMatch(apiserver.NameField)
+	return (b.scope.Namespace == "" || b.scope.Namespace == namespace) && (!isByName || name == only)
 }
 
 // nextBatch adds the writes of the same namespace to the first one that is due. The caller holds the mutex.
 func (t *table) nextBatch() batch {
 	first := t.lookups.due[0]
 	namespace, name, _ := toolscache.SplitMetaNamespaceKey(first.key)
-	narrowed := *t.informer.scope.Load()
+	narrowed := *t.informer.Scope.Load()
 	if namespace != "" {
-		narrowed.namespace = namespace
+		narrowed.Namespace = namespace
 	}
 	next := batch{readsBack: first.lookup.readsBack, scope: &narrowed, needsHead: name == "" && first.lookup.head == 0}
-	isWanted := func(row *ownWrite) bool {
+	isWanted := func(row *Row) bool {
 		isDue := row.lookup.readsBack || !row.lookup.plannedAt.IsZero()
 		return isDue && row.lookup.readsBack == next.readsBack && row.state() < writeShown
 	}
@@ -177,10 +180,10 @@ func (t *table) nextBatch() batch {
 			next.rows, keys = append(next.rows, rows...), keys+1
 		}
 	}
-	if name != "" && keys <= max(1, min(maxByName, int(t.informer.objects.Load())/objectsPerList)) {
-		next.rows, next.scope = slices.Clone(t.writes[first.key]), narrowed.with(nameField, name)
+	if name != "" && keys <= max(1, min(maxByName, int(t.informer.Objects.Load())/objectsPerList)) {
+		next.rows, next.scope = slices.Clone(t.writes[first.key]), narrowed.With(apiserver.NameField, name)
 	}
-	next.rows = slices.DeleteFunc(next.rows, func(row *ownWrite) bool { return !isWanted(row) })
+	next.rows = slices.DeleteFunc(next.rows, func(row *Row) bool { return !isWanted(row) })
 	return next
 }
 
@@ -190,10 +193,10 @@ func (t *table) listAll(
 ) (uint64, error) {
 	options := metav1.ListOptions{Limit: lookupPageSize}
 	for {
-		page, objects, err := list(t.informer.group.ofManager().lifetime, options)
+		page, objects, err := list(t.informer.Group.OfManager().Lifetime, options)
 		t.payForList(objects)
 		if options.Continue = page.Continue; err != nil || page.Continue == "" {
-			return parseVersion(page.ResourceVersion), err
+			return apiserver.ParseVersion(page.ResourceVersion), err
 		}
 	}
 }
@@ -208,7 +211,7 @@ func (t *table) payForList(objects int) {
 }
 
 // finishBatch calls apply for each write under the mutex, and then checks whether they have arrived.
-func (t *table) finishBatch(done batch, apply func(*ownWrite)) {
+func (t *table) finishBatch(done batch, apply func(*Row)) {
 	callbacks := make([]func(), 0, len(done.rows))
 	t.mu.Lock()
 	for _, row := range done.rows {
@@ -228,15 +231,15 @@ func (t *table) finishBatch(done batch, apply func(*ownWrite)) {
 }
 
 // hasWhatWasListed says whether the store has caught up with a lookup. The caller holds the mutex.
-func (t *table) hasWhatWasListed(with *lookup, view cacheView) bool {
-	if with.head == 0 || view.isBlocked {
+func (t *table) hasWhatWasListed(with *lookup, view healing.CacheView) bool {
+	if with.head == 0 || view.IsBlocked {
 		return false
 	}
-	if view.reached >= with.head {
+	if view.Reached >= with.head {
 		return true
 	}
 	for key, version := range with.lacking {
-		if current := t.informer.view(key, 0); current.isBlocked || !isAsListed(current.cached, version, with.head) {
+		if current := t.informer.View(key, 0); current.IsBlocked || !isAsListed(current.Cached, version, with.head) {
 			return false
 		}
 		delete(with.lacking, key)
@@ -248,7 +251,7 @@ func (t *table) hasWhatWasListed(with *lookup, view cacheView) bool {
 // Transform has removed the cached object's version, only its presence can be compared.
 func isAsListed(cached metav1.Object, listed, head uint64) bool {
 	if listed == 0 {
-		return cached == nil || versionOf(cached) > head
+		return cached == nil || apiserver.VersionOf(cached) > head
 	}
 	return entry{version: listed}.isReachedBy(cached)
 }

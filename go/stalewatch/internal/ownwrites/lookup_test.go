@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"fmt"
@@ -9,13 +9,13 @@ import (
 func TestListsAreMergedAndPaced(t *testing.T) {
 	for _, each := range []struct{ cached, written, inBatch int }{{0, 1, 1}, {10, 2, 2}, {100, 2, 1}, {5000, 10, 1}, {5000, 11, 11}} {
 		idle := overlaidTable()
-		idle.informer.objects.Store(int64(each.cached))
-		idle.writes["other/a"] = []*ownWrite{{write: write{key: "other/a"}, lookup: lookup{readsBack: true}}}
+		idle.informer.Objects.Store(int64(each.cached))
+		idle.writes["other/a"] = []*Row{{write: write{key: "other/a"}, lookup: lookup{readsBack: true}}}
 		for index := range each.written {
-			row := &ownWrite{write: write{key: fmt.Sprint("shop/", index)}, lookup: lookup{readsBack: true}}
-			idle.writes[row.key], idle.lookups.due = []*ownWrite{row}, []*ownWrite{row}
+			row := &Row{write: write{key: fmt.Sprint("shop/", index)}, lookup: lookup{readsBack: true}}
+			idle.writes[row.key], idle.lookups.due = []*Row{row}, []*Row{row}
 		}
-		if next := idle.nextBatch(); len(next.rows) != each.inBatch || next.scope.fields.Empty() != (each.inBatch > 1) || next.scope.namespace != "shop" {
+		if next := idle.nextBatch(); len(next.rows) != each.inBatch || next.scope.Fields.Empty() != (each.inBatch > 1) || next.scope.Namespace != "shop" {
 			t.Errorf("%+v: a list of %+v is for %d writes", each, next.scope, len(next.rows))
 		}
 	}

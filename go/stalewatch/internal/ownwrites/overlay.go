@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"maps"
@@ -11,6 +11,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 const (
@@ -53,11 +57,11 @@ type entry struct {
 	size    int
 	// gone has the objects that no longer exist. A delete's response has no version, and the name may be used again.
 	gone      []types.UID
-	writtenAt moment
+	writtenAt clock.Moment
 	// absentAt is since when the store has lacked the objects in gone, or 0.
-	absentAt moment
+	absentAt clock.Moment
 	// doubtedAt is since when the store should have agreed with the entry, or 0. Usually it has lost an event.
-	doubtedAt moment
+	doubtedAt clock.Moment
 }
 
 // resolve returns what a read shows if the store has this object. Both may be nil.
@@ -80,7 +84,7 @@ func (e entry) isReachedBy(cached metav1.Object) bool {
 	if cached == nil {
 		return false
 	}
-	version := versionOf(cached)
+	version := apiserver.VersionOf(cached)
 	return version == 0 || version >= e.version
 }
 
@@ -116,8 +120,8 @@ func (o *overlay) drop(key string) {
 	}
 }
 
-// dropUndone is for a restore of etcd, whose version was head at that time. The relist settles the other entries.
-func (o *overlay) dropUndone(head uint64, at moment) {
+// DropUndone is for a restore of etcd, whose version was head at that time. The relist settles the other entries.
+func (o *overlay) DropUndone(head uint64, at clock.Moment) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for key, each := range o.entries {
@@ -140,8 +144,8 @@ func (o *overlay) snapshot() map[string]entry {
 	return maps.Clone(o.entries)
 }
 
-// highestVersion is one that etcd must have, unless it has been restored.
-func (o *overlay) highestVersion() (highest uint64) {
+// HighestVersion is one that etcd must have, unless it has been restored.
+func (o *overlay) HighestVersion() (highest uint64) {
 	for _, each := range o.snapshot() {
 		highest = max(highest, each.version)
 	}
@@ -149,18 +153,18 @@ func (o *overlay) highestVersion() (highest uint64) {
 }
 
 // settleOverlay ends the key's entry once reads no longer need it.
-func (t *table) settleOverlay(key string, view cacheView, now moment) {
+func (t *table) settleOverlay(key string, view healing.CacheView, now clock.Moment) {
 	o := &t.overlay
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	e, exists := o.entries[key]
-	if !exists || view.isBlocked {
+	if !exists || view.IsBlocked {
 		return
 	}
-	hasPassed := view.reached >= e.version
-	hasArrived := e.isReachedBy(view.cached) || (view.cached == nil && e.object == nil && hasPassed)
+	hasPassed := view.Reached >= e.version
+	hasArrived := e.isReachedBy(view.Cached) || (view.Cached == nil && e.object == nil && hasPassed)
 	switch {
-	case hasArrived && !e.hides(view.cached):
+	case hasArrived && !e.hides(view.Cached):
 		e.doubtedAt = 0
 		if e.absentAt == 0 {
 			e.absentAt = now
@@ -174,7 +178,7 @@ func (t *table) settleOverlay(key string, view cacheView, now moment) {
 	default:
 		e.absentAt = 0
 	}
-	if t.informer.isDead() || (e.doubtedAt != 0 && t.informer.audit.settles(e.doubtedAt, now)) {
+	if t.informer.IsDead() || (e.doubtedAt != 0 && t.informer.Audit.Settles(e.doubtedAt, now)) {
 		o.drop(key)
 		return
 	}

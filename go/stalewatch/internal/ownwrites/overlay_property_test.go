@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -22,6 +22,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 var storyNames = []string{"a", "b", "c"}
@@ -57,7 +62,7 @@ type awaitedWrite struct {
 
 // gatedWrite is a request that has changed these names at most, when the API server was at this version.
 type gatedWrite struct {
-	rows       []*ownWrite
+	rows       []*Row
 	names      []string
 	version    int
 	isNameless bool
@@ -67,7 +72,7 @@ func (s *story) head() int { return len(s.states) - 1 }
 
 // selected returns what a current cache would hold at the version.
 func (s *story) selected(version int, name string) *corev1.ConfigMap {
-	if object := s.states[version][name]; object != nil && s.followed.informer.scope.Load().matches(object) == certainMatch {
+	if object := s.states[version][name]; object != nil && s.followed.informer.Scope.Load().Matches(object) == apiserver.CertainMatch {
 		return object
 	}
 	return nil
@@ -87,12 +92,12 @@ func (s *story) change(name string, method string) runtime.Object {
 	object := s.states[s.head()][name].DeepCopy()
 	switch {
 	case method == http.MethodPost:
-		object = configMap(name, "gold")
+		object = testkit.ConfigMap(name, "gold")
 		object.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}
 		object.UID = types.UID(fmt.Sprint("uid-", len(s.states)))
 		fallthrough
 	case method == http.MethodPut && s.random.IntN(5) > 0:
-		object.Labels = configMap(name, []string{"gold", "gold", "silver"}[s.random.IntN(3)]).Labels
+		object.Labels = testkit.ConfigMap(name, []string{"gold", "gold", "silver"}[s.random.IntN(3)]).Labels
 		object.Finalizers = [][]string{nil, {"example.com/guard"}}[s.random.IntN(2)]
 		if isFinalized(object) {
 			s.commit(name, nil)
@@ -141,14 +146,14 @@ func (s *story) writeBlindly() {
 	name := storyNames[s.random.IntN(len(storyNames))]
 	old, names := s.states[s.head()][name], []string{name}
 	kind := []string{"lost", "lost", "leader", "scale", "eviction", "binding", "collection"}[s.random.IntN(7)]
-	method, written := http.MethodPost, target{name: name, subresource: kind}
+	method, written := http.MethodPost, apiserver.Target{Name: name, Subresource: kind}
 	switch {
 	case kind == "leader", old == nil:
-		written = target{}
+		written = apiserver.Target{}
 	case kind == "collection":
-		method, written = http.MethodDelete, target{}
+		method, written = http.MethodDelete, apiserver.Target{}
 	}
-	if s.losesEvents || (written.name != "" && kind != "lost" && s.describeShown(name) != describe(old)) {
+	if s.losesEvents || (written.Name != "" && kind != "lost" && s.describeShown(name) != describe(old)) {
 		// The gate can't know of a lost event, or of which object the API server has under a name that reads don't show.
 		return
 	}
@@ -180,11 +185,11 @@ func (s *story) writeBlindly() {
 		for _, row := range rows {
 			// Only a Pod shows that it's bound.
 			if kind == "binding" {
-				row.shows = func(cached metav1.Object) bool { return versionOf(cached) >= uint64(version) }
+				row.shows = func(cached metav1.Object) bool { return apiserver.VersionOf(cached) >= uint64(version) }
 			}
 		}
 		if kind != "binding" || len(rows) > 0 {
-			s.gated = append(s.gated, gatedWrite{rows, names, version, written.name == "" && response == nil})
+			s.gated = append(s.gated, gatedWrite{rows, names, version, written.Name == "" && response == nil})
 		}
 	})
 }
@@ -208,7 +213,7 @@ func (s *story) lookUp() {
 	}
 	next := i.nextBatch()
 	i.mu.Unlock()
-	s.note("look up %q at %d", next.scope.fields, s.head())
+	s.note("look up %q at %d", next.scope.Fields, s.head())
 	if next.readsBack {
 		i.readBack(next)
 	} else {
@@ -217,9 +222,9 @@ func (s *story) lookUp() {
 }
 
 // list answers a lookup. Other steps happen while the response is on its way.
-func (s *story) list(of *scope) (version string, items []*corev1.ConfigMap) {
+func (s *story) list(of *apiserver.Scope) (version string, items []*corev1.ConfigMap) {
 	for _, name := range storyNames {
-		if object := s.selected(s.head(), name); object != nil && of.matches(object) == certainMatch {
+		if object := s.selected(s.head(), name); object != nil && of.Matches(object) == apiserver.CertainMatch {
 			items = append(items, object)
 		}
 	}
@@ -228,15 +233,15 @@ func (s *story) list(of *scope) (version string, items []*corev1.ConfigMap) {
 }
 
 func (s *story) serveLookups() {
-	s.followed.informer.group.listVersions = func(_ context.Context, of *scope, _ metav1.ListOptions) (versionList, error) {
+	s.followed.informer.Group.ListVersions = func(_ context.Context, of *apiserver.Scope, _ metav1.ListOptions) (apiserver.VersionList, error) {
 		version, items := s.list(of)
-		list := versionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, objects: map[string]uint64{}}
+		list := apiserver.VersionList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Objects: map[string]uint64{}}
 		for _, item := range items {
-			list.objects[item.Name] = versionOf(item)
+			list.Objects[item.Name] = apiserver.VersionOf(item)
 		}
 		return list, nil
 	}
-	s.followed.informer.group.listObjects = func(_ context.Context, of *scope, _ metav1.ListOptions, _ bool) (list objectList, err error) {
+	s.followed.informer.Group.ListObjects = func(_ context.Context, of *apiserver.Scope, _ metav1.ListOptions, _ bool) (list apiserver.ObjectList, err error) {
 		version, items := s.list(of)
 		body, _ := json.Marshal(items)
 		list.Metadata.ResourceVersion = version
@@ -247,14 +252,14 @@ func (s *story) serveLookups() {
 // openGate requires of later reads that they show each write which no longer holds back a reconcile.
 func (s *story) openGate() {
 	s.gated = slices.DeleteFunc(s.gated, func(each gatedWrite) bool {
-		if slices.ContainsFunc(each.rows, func(row *ownWrite) bool { return row.state() < writeShown }) {
+		if slices.ContainsFunc(each.rows, func(row *Row) bool { return row.state() < writeShown }) {
 			return false
 		}
 		s.note("released the write at %d", each.version)
 		for _, name := range each.names {
 			// If the request named no object, one that has come and gone unseen may still pass through the cache.
 			mayPass := each.isNameless && s.describeShown(name) == "nothing" && slices.ContainsFunc(s.states[each.version:], func(state map[string]*corev1.ConfigMap) bool {
-				return state[name] == nil || s.followed.informer.scope.Load().matches(state[name]) == noMatch
+				return state[name] == nil || s.followed.informer.Scope.Load().Matches(state[name]) == apiserver.NoMatch
 			})
 			if !mayPass {
 				s.floors[name] = max(s.floors[name], each.version)
@@ -266,7 +271,7 @@ func (s *story) openGate() {
 
 // get and listCached read as controller-runtime's cache would.
 func (s *story) get(name string, into *corev1.ConfigMap) error {
-	return s.followed.tracker.get(context.Background(), types.NamespacedName{Name: name}, into, func(object apiObject) error {
+	return s.followed.tracker.Get(context.Background(), types.NamespacedName{Name: name}, into, func(object apiserver.Object) error {
 		item, exists, _ := s.followed.stored().GetByKey(name)
 		if !exists {
 			return apierrors.NewNotFound(schema.GroupResource{}, name)
@@ -277,7 +282,7 @@ func (s *story) get(name string, into *corev1.ConfigMap) error {
 }
 
 func (s *story) listCached(into *corev1.ConfigMapList) error {
-	return s.followed.tracker.list(context.Background(), into, func() listOptions { return listOptions{} }, func(int) error {
+	return s.followed.tracker.List(context.Background(), into, func() ListOptions { return ListOptions{} }, func(int) error {
 		for _, item := range s.followed.stored().List() {
 			into.Items = append(into.Items, *item.(*corev1.ConfigMap).DeepCopy())
 		}
@@ -315,7 +320,7 @@ func (s *story) watch() {
 			kind, object = watch.Deleted, before.DeepCopy()
 			object.ResourceVersion = strconv.Itoa(version)
 		}
-		s.followed.overlay.noteEvent(kind, object, s.followed.informer.scope.Load(), false)
+		s.followed.overlay.NoteEvent(kind, object, s.followed.informer.Scope.Load(), false)
 		s.queued = append(s.queued, func() { s.store(name, version, after, object) })
 	}
 	s.queued = append(s.queued, func() { s.followed.stored().version = version })
@@ -328,9 +333,9 @@ func (s *story) store(name string, version int, object, last *corev1.ConfigMap) 
 	s.floors[name] = max(s.floors[name], version)
 	if object != nil {
 		s.followed.put(object)
-		s.unhandled = append(s.unhandled, func() { s.followed.noteStored(object) })
+		s.unhandled = append(s.unhandled, func() { s.followed.NoteStored(object) })
 	} else if err := s.followed.stored().Delete(last); err == nil {
-		s.unhandled = append(s.unhandled, func() { s.followed.informer.noteRemoval(last) })
+		s.unhandled = append(s.unhandled, func() { s.followed.informer.NoteRemoval(last) })
 	}
 }
 
@@ -346,14 +351,14 @@ func (s *story) relist() {
 			page.Items = append(page.Items, *object)
 		}
 		s.queued = append(s.queued, func() {
-			if last, _ := s.followed.informer.get(name).(*corev1.ConfigMap); object != nil || last != nil {
+			if last, _ := s.followed.informer.Get(name).(*corev1.ConfigMap); object != nil || last != nil {
 				s.store(name, version, object, last)
 			}
 		})
 	}
 	s.queued = append(s.queued, func() { s.followed.stored().version = version })
-	s.followed.overlay.beginList(metav1.ListOptions{ResourceVersion: "1"}, currentMoment())
-	s.followed.overlay.notePage(page)
+	s.followed.overlay.BeginList(metav1.ListOptions{ResourceVersion: "1"}, clock.Now())
+	s.followed.overlay.NotePage(page)
 }
 
 func (s *story) poll() {
@@ -421,12 +426,12 @@ func runOne(steps *[]func(), index int) {
 func playStory(t *testing.T, seed uint64) {
 	followed := overlaidTable()
 	if seed%2 == 0 {
-		followed.informer.scope.Load().labels = labels.Everything()
+		followed.informer.Scope.Load().Labels = labels.Everything()
 	}
 	// The story sends the lookups itself.
-	followed.tracker.limits.event, followed.tracker.limits.doubt = time.Hour, time.Hour
-	allInformers.add(followed.informer)
-	defer allInformers.remove(followed.informer)
+	followed.tracker.Limits.Event, followed.tracker.Limits.Doubt = time.Hour, time.Hour
+	healing.AllInformers.Add(followed.informer)
+	defer healing.AllInformers.Remove(followed.informer)
 	s := &story{
 		T: t, random: rand.New(rand.NewPCG(seed, 0)), followed: followed, losesEvents: seed%4 > 1, watched: 1,
 		states: []map[string]*corev1.ConfigMap{{}, {}}, floors: map[string]int{}, steps: []string{fmt.Sprint("seed ", seed)},

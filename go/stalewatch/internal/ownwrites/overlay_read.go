@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -12,6 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // Both reads take their entries first, and read the cache afterward. The other way around, an event that arrived in
@@ -19,7 +22,7 @@ import (
 
 // getOverlaid takes the tables of the object's type.
 func getOverlaid(
-	ctx context.Context, from []*table, key types.NamespacedName, into apiObject, get func(apiObject) error,
+	ctx context.Context, from []*table, key types.NamespacedName, into apiserver.Object, get func(apiserver.Object) error,
 ) error {
 	for _, each := range from {
 		found, exists := each.overlay.lookUp(key.String())
@@ -66,7 +69,7 @@ func listOverlaid(
 		entries[index] = each.overlay.snapshot()
 		count += len(entries[index])
 	}
-	limit, raised := read.options.limit, 0
+	limit, raised := read.options.Limit, 0
 	if limit > 0 {
 		// Each entry may take an object out of the result.
 		raised = limit + count
@@ -103,7 +106,7 @@ func (t *table) correct(
 	corrected = items[:0]
 	for _, item := range items {
 		listed := item.(metav1.Object)
-		key := keyOf(listed)
+		key := apiserver.KeyOf(listed)
 		found, exists := entries[key]
 		delete(entries, key)
 		if !exists || found.resolve(listed) == listed {
@@ -111,26 +114,26 @@ func (t *table) correct(
 			continue
 		}
 		isChanged = true
-		if shown, isShown := found.resolve(listed).(*candidate); isShown && read.selects(t, shown) != noMatch {
+		if shown, isShown := found.resolve(listed).(*candidate); isShown && read.selects(t, shown) != apiserver.NoMatch {
 			corrected = append(corrected, t.copyOf(shown))
 		}
 	}
 	for key, found := range entries {
-		if found.object == nil || read.selects(t, found.object) != certainMatch {
+		if found.object == nil || read.selects(t, found.object) != apiserver.CertainMatch {
 			continue
 		}
 		// The store may have a newer object, which didn't match or has only just arrived.
-		item, _, _ := t.informer.store().GetByKey(key)
-		stored, _ := item.(apiObject)
+		item, _, _ := t.informer.Store().GetByKey(key)
+		stored, _ := item.(apiserver.Object)
 		shown := found.resolve(stored)
 		if shown == nil {
 			continue
 		}
 		selected, isPending := shown.(*candidate)
 		if !isPending {
-			selected = &candidate{apiObject: stored}
+			selected = &candidate{Object: stored}
 		}
-		if isPending || read.selects(t, selected) == certainMatch {
+		if isPending || read.selects(t, selected) == apiserver.CertainMatch {
 			corrected = append(corrected, t.copyOf(selected))
 			isChanged = true
 		}
@@ -139,17 +142,17 @@ func (t *table) correct(
 }
 
 // copyOf copies even with UnsafeDisableDeepCopy, and sets the kind as the cache does.
-func (t *table) copyOf(original *candidate) apiObject {
-	copied := original.DeepCopyObject().(apiObject)
+func (t *table) copyOf(original *candidate) apiserver.Object {
+	copied := original.DeepCopyObject().(apiserver.Object)
 	copied.GetObjectKind().SetGroupVersionKind(t.cachedType.GroupVersionKind)
 	return copied
 }
 
 func (t *table) countCorrection(ctx context.Context) {
-	current := runFrom(ctx)
+	current := RunFrom(ctx)
 	if current != nil {
-		current.correctedReads.Add(1)
+		current.CorrectedReads.Add(1)
 	}
-	cached := t.informer.scope.Load()
-	correctedReads.WithLabelValues(current.controllerName(), cached.Group, cached.Resource).Inc()
+	cached := t.informer.Scope.Load()
+	telemetry.CorrectedReads.WithLabelValues(current.controllerName(), cached.Group, cached.Resource).Inc()
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"fmt"
@@ -9,10 +9,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func typedVersion(name string, version int) *corev1.ConfigMap {
-	object := withVersion(name, fmt.Sprint(version), "gold")
+	object := testkit.WithVersion(name, fmt.Sprint(version), "gold")
 	object.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}
 	object.UID = "uid"
 	return object
@@ -48,8 +51,8 @@ func TestOnlyAListThatProvesARestoreEndsANewerEntry(t *testing.T) {
 	} {
 		idle := overlaidTable()
 		idle.send(http.MethodPut, "a")(typedVersion("a", 10))
-		idle.overlay.beginList(metav1.ListOptions{ResourceVersion: each.from}, currentMoment()+1)
-		idle.overlay.notePage(&corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: each.version}, Items: []corev1.ConfigMap{*typedVersion("a", 5)}})
+		idle.overlay.BeginList(metav1.ListOptions{ResourceVersion: each.from}, clock.Now()+1)
+		idle.overlay.NotePage(&corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: each.version}, Items: []corev1.ConfigMap{*typedVersion("a", 5)}})
 		if isShown := idle.shownAt("a") != nil; isShown != each.isShown {
 			t.Errorf("after %s, the write is shown: %v", name, isShown)
 		}
@@ -60,13 +63,13 @@ func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
 	const auditEvery = 10 * time.Minute
 	for _, every := range []time.Duration{0, auditEvery} {
 		idle := overlaidTable()
-		idle.informer.group.auditEvery = every
+		idle.informer.Group.AuditEvery = every
 		idle.send(http.MethodPost, "")(typedVersion("a", 10))
 		idle.stored().version = 11
 		now := time.Now()
 		idle.endWaits("a", 0, now)
 		idle.endWaits("a", 0, now.Add(auditEvery-time.Second))
-		if idle.shownAt("a") == nil || pointerAt[atomic.Bool](idle.informer.audit, "isWanted").Load() != (every > 0) {
+		if idle.shownAt("a") == nil || testkit.PointerAt[atomic.Bool](idle.informer.Audit, "isWanted").Load() != (every > 0) {
 			t.Fatalf("with audits every %v, it has ended, or hasn't asked for one", every)
 		}
 		idle.endWaits("a", 0, now.Add(auditEvery))
@@ -74,7 +77,7 @@ func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
 			t.Errorf("with audits every %v, it's shown without one: %v", every, isShown)
 		}
 		later := now.Add(time.Second)
-		pointerAt[atomic.Pointer[time.Time]](idle.informer.audit, "verifiedAt").Store(&later)
+		testkit.PointerAt[atomic.Pointer[time.Time]](idle.informer.Audit, "verifiedAt").Store(&later)
 		if idle.check("a", 0); idle.shownAt("a") != nil {
 			t.Error("it has outlasted a clean audit")
 		}
@@ -85,7 +88,7 @@ func TestARestoreUndoesOnlyLaterWrites(t *testing.T) {
 	idle := overlaidTable()
 	idle.send(http.MethodPut, "a")(typedVersion("a", 8))
 	idle.send(http.MethodPut, "b")(typedVersion("b", 9))
-	if idle.overlay.dropUndone(8, currentMoment()+1); idle.shownAt("a") == nil || idle.overlay.highestVersion() != 8 {
+	if idle.overlay.DropUndone(8, clock.Now()+1); idle.shownAt("a") == nil || idle.overlay.HighestVersion() != 8 {
 		t.Errorf("the overlay has %+v", idle.overlay.snapshot())
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"slices"
@@ -10,6 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // A newer object in the store outranks an entry by its version, but an absence has none. Suppose that we create a Job
@@ -19,14 +23,14 @@ import (
 // deletion is an event that takes an object out of the store.
 type deletion struct {
 	key string
-	removal
+	healing.Removal
 	// isFinal is false if the object may only have stopped matching a selector.
 	isFinal bool
 }
 
 // relisting is a list after the first one. It doesn't change once it has ended.
 type relisting struct {
-	requestedAt  moment
+	requestedAt  clock.Moment
 	isConsistent bool
 	version      uint64
 	objects      map[string]listedObject
@@ -37,8 +41,8 @@ type listedObject struct {
 	version uint64
 }
 
-// noteEvent is for each event of a watch, including those of a streamed list.
-func (o *overlay) noteEvent(kind watch.EventType, object metav1.Object, from *scope, isListing bool) {
+// NoteEvent is for each event of a watch, including those of a streamed list.
+func (o *overlay) NoteEvent(kind watch.EventType, object metav1.Object, from *apiserver.Scope, isListing bool) {
 	if kind == watch.Bookmark || (kind != watch.Deleted && !isListing) {
 		return
 	}
@@ -48,8 +52,8 @@ func (o *overlay) noteEvent(kind watch.EventType, object metav1.Object, from *sc
 		o.listing.add(object)
 		return
 	}
-	deleted := deletion{key: keyOf(object), removal: removal{uid: object.GetUID(), version: versionOf(object)}}
-	deleted.isFinal = from != nil && from.alwaysHolds(deleted.key)
+	deleted := deletion{key: apiserver.KeyOf(object), Removal: healing.Removal{Uid: object.GetUID(), Version: apiserver.VersionOf(object)}}
+	deleted.isFinal = from != nil && from.AlwaysHolds(deleted.key)
 	if isListing && o.listing != nil {
 		delete(o.listing.objects, deleted.key)
 	}
@@ -68,15 +72,15 @@ func (o *overlay) applyDeletion(deleted deletion) {
 		return
 	}
 	// From now on the version hides the object, unless the event merely repeats the object's last one.
-	if deleted.isFinal && deleted.version != e.version {
-		e.gone = slices.DeleteFunc(slices.Clone(e.gone), func(uid types.UID) bool { return uid == deleted.uid })
+	if deleted.isFinal && deleted.Version != e.version {
+		e.gone = slices.DeleteFunc(slices.Clone(e.gone), func(uid types.UID) bool { return uid == deleted.Uid })
 	}
-	e.emptyAt(deleted.version)
+	e.emptyAt(deleted.Version)
 	o.put(deleted.key, e)
 }
 
-// beginList takes the options of the first page, or of a watch with initial events.
-func (o *overlay) beginList(options metav1.ListOptions, requestedAt moment) {
+// BeginList takes the options of the first page, or of a watch with initial events.
+func (o *overlay) BeginList(options metav1.ListOptions, requestedAt clock.Moment) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.hasListed {
@@ -85,7 +89,7 @@ func (o *overlay) beginList(options metav1.ListOptions, requestedAt moment) {
 	}
 }
 
-func (o *overlay) notePage(page runtime.Object) {
+func (o *overlay) NotePage(page runtime.Object) {
 	list, err := meta.ListAccessor(page)
 	if err != nil {
 		return
@@ -101,18 +105,18 @@ func (o *overlay) notePage(page runtime.Object) {
 	}
 	o.mu.Unlock()
 	if list.GetContinue() == "" {
-		o.endList(list.GetResourceVersion())
+		o.EndList(list.GetResourceVersion())
 	}
 }
 
 // add does nothing for nil.
 func (l *relisting) add(object metav1.Object) {
 	if l != nil {
-		l.objects[keyOf(object)] = listedObject{uid: object.GetUID(), version: versionOf(object)}
+		l.objects[apiserver.KeyOf(object)] = listedObject{uid: object.GetUID(), version: apiserver.VersionOf(object)}
 	}
 }
 
-func (o *overlay) endList(version string) {
+func (o *overlay) EndList(version string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	ended := o.listing
@@ -120,7 +124,7 @@ func (o *overlay) endList(version string) {
 	if ended == nil {
 		return
 	}
-	ended.version = parseVersion(version)
+	ended.version = apiserver.ParseVersion(version)
 	for _, each := range o.flights {
 		each.lists = append(each.lists, ended)
 	}
@@ -148,7 +152,7 @@ func (o *overlay) applyList(list *relisting, key string) {
 		e.emptyAt(list.version)
 	case hasGone && e.doubtedAt == 0:
 		// Either the list is from before the delete, or a restore has brought the object back.
-		e.doubtedAt = currentMoment()
+		e.doubtedAt = clock.Now()
 	}
 	o.put(key, e)
 }

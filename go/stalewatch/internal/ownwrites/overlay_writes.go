@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"reflect"
@@ -9,6 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
 )
 
 // flight belongs to a request whose response is still to come. The watch can be faster: if someone deletes the object
@@ -24,7 +27,7 @@ type flight struct {
 }
 
 // beginFlight returns nil if the informer's reads can't be corrected. Otherwise, call endFlight.
-func (t *table) beginFlight(written target) *flight {
+func (t *table) beginFlight(written apiserver.Target) *flight {
 	if !t.isOverlaid || !t.tracker.seesReads.Load() || !t.isRead() {
 		return nil
 	}
@@ -35,8 +38,8 @@ func (t *table) beginFlight(written target) *flight {
 		return nil
 	}
 	begun := &flight{}
-	if written.name != "" {
-		begun.key = written.key()
+	if written.Name != "" {
+		begun.key = written.Key()
 		begun.entry = o.entries[begun.key]
 	}
 	o.flights = append(o.flights, begun)
@@ -52,9 +55,9 @@ func (o *overlay) endFlight(ended *flight) {
 // overlayWrite returns true if reads show the write from now on, and false if they have to wait for it. before is what
 // the store had when the request was sent, or nil.
 func (t *table) overlayWrite(sent *flight, done write, before metav1.Object) bool {
-	scope := t.informer.scope.Load()
+	scope := t.informer.Scope.Load()
 	// With several namespaces, the key may belong to another informer.
-	if sent == nil || done.isUnknown || scope.neverHolds(done.key) {
+	if sent == nil || done.isUnknown || scope.NeverHolds(done.key) {
 		return false
 	}
 	if done.isGone {
@@ -63,8 +66,8 @@ func (t *table) overlayWrite(sent *flight, done write, before metav1.Object) boo
 	if done.object == nil || done.body == nil || done.version == 0 || done.isProvisional {
 		return false
 	}
-	if cached := t.informer.get(done.key); cached != nil && (entry{version: done.version}).isReachedBy(cached) {
-		return versionOf(cached) > 0
+	if cached := t.informer.Get(done.key); cached != nil && (entry{version: done.version}).isReachedBy(cached) {
+		return apiserver.VersionOf(cached) > 0
 	}
 	result, isKnown := t.resultOf(done, scope)
 	return isKnown && t.overlay.change(sent, done.key, func(e *entry) {
@@ -73,7 +76,7 @@ func (t *table) overlayWrite(sent *flight, done write, before metav1.Object) boo
 		}
 		e.emptyAt(done.version)
 		if result != nil {
-			e.object, e.size = &candidate{apiObject: result}, len(done.body)
+			e.object, e.size = &candidate{Object: result}, len(done.body)
 		}
 	})
 }
@@ -82,14 +85,14 @@ func (t *table) overlayWrite(sent *flight, done write, before metav1.Object) boo
 // predecessor, and there may be others in between, which only the watch can tell.
 func (t *table) overlayRemoval(sent *flight, done write, shown metav1.Object) bool {
 	gone := []types.UID{done.uid}
-	isShown := shown != nil && shown.GetUID() != "" && versionOf(shown) > 0
+	isShown := shown != nil && shown.GetUID() != "" && apiserver.VersionOf(shown) > 0
 	if isShown && shown.GetUID() != done.uid {
 		gone = append(gone, shown.GetUID())
 	}
 	isAdded := t.overlay.change(sent, done.key, func(e *entry) {
 		e.gone = slices.Concat(gone, e.gone[:min(len(e.gone), maxGone-len(gone))])
 		if isShown {
-			e.emptyAt(versionOf(shown))
+			e.emptyAt(apiserver.VersionOf(shown))
 		}
 	})
 	return isAdded && isShown && len(gone) == 1
@@ -105,7 +108,7 @@ func (o *overlay) change(sent *flight, key string, apply func(*entry)) bool {
 	if (!exists && len(o.entries) >= maxOverlayEntries) || o.bytes+changed.size-earlier.size > maxOverlayBytes {
 		return false
 	}
-	changed.writtenAt, changed.absentAt, changed.doubtedAt = currentMoment(), 0, 0
+	changed.writtenAt, changed.absentAt, changed.doubtedAt = clock.Now(), 0, 0
 	o.put(key, changed)
 	for _, each := range sent.deletions {
 		if each.key == key {
@@ -119,30 +122,30 @@ func (o *overlay) change(sent *flight, key string, apply func(*entry)) bool {
 }
 
 // resultOf returns what the store will hold after the write, which is nil if the selectors don't match.
-func (t *table) resultOf(done write, selected *scope) (result apiObject, isKnown bool) {
-	matched := selected.matches(done.object)
+func (t *table) resultOf(done write, selected *apiserver.Scope) (result apiserver.Object, isKnown bool) {
+	matched := selected.Matches(done.object)
 	if done.isListed {
-		matched = certainMatch
+		matched = apiserver.CertainMatch
 	}
-	if matched == noMatch {
+	if matched == apiserver.NoMatch {
 		return nil, true
 	}
 	decoded := t.decodeResponse(done)
 	if decoded == nil {
 		return nil, false
 	}
-	if matched == possibleMatch && !t.cachedType.isMetadata {
-		matched = selected.matchesContent(decoded)
+	if matched == apiserver.PossibleMatch && !t.cachedType.isMetadata {
+		matched = selected.MatchesContent(decoded)
 	}
-	if matched != certainMatch {
-		return nil, matched == noMatch
+	if matched != apiserver.CertainMatch {
+		return nil, matched == apiserver.NoMatch
 	}
-	result = t.informer.transform.apply(decoded)
-	return result, result != nil && keyOf(result) == done.key && versionOf(result) == done.version
+	result = t.informer.Transform.Apply(decoded)
+	return result, result != nil && apiserver.KeyOf(result) == done.key && apiserver.VersionOf(result) == done.version
 }
 
 // decodeResponse returns nil unless the response has the whole object as the informer would receive it.
-func (t *table) decodeResponse(done write) apiObject {
+func (t *table) decodeResponse(done write) apiserver.Object {
 	partial, hasObject := done.object.(*metav1.PartialObjectMetadata)
 	if !hasObject || done.body == nil {
 		return nil
@@ -169,6 +172,6 @@ func (t *table) decodeResponse(done write) apiObject {
 	return into
 }
 
-func (t *table) newObject() apiObject {
-	return reflect.New(t.objectType.Elem()).Interface().(apiObject)
+func (t *table) newObject() apiserver.Object {
+	return reflect.New(t.objectType.Elem()).Interface().(apiserver.Object)
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"cmp"
@@ -14,6 +14,10 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // writeState is how far a write has come for one informer. It only ever moves down this list.
@@ -35,8 +39,8 @@ const (
 	writeSeen
 )
 
-// ownWrite is a write as one informer sees it, and a row of that informer's table (own_writes.go).
-type ownWrite struct {
+// Row is a write as one informer sees it, and a row of that informer's table (own_writes.go).
+type Row struct {
 	write
 	table *table
 	// progress is its writeState, which only changes under the table's mutex.
@@ -47,7 +51,7 @@ type ownWrite struct {
 	before metav1.Object
 	flight *flight
 
-	scope *scope
+	Scope *apiserver.Scope
 	// since is the time of the response.
 	since time.Time
 	// previous is what reads showed when the response arrived, and result is the object in the response. Each is nil if
@@ -72,39 +76,39 @@ type ownWrite struct {
 	changed chan struct{}
 }
 
-func (w *ownWrite) state() writeState {
+func (w *Row) state() writeState {
 	return writeState(w.progress.Load())
 }
 
-const untilItChanges = time.Duration(math.MaxInt64)
+const UntilItChanges = time.Duration(math.MaxInt64)
 
-// holdsFor returns for how much longer the write holds back its object.
-func (w *ownWrite) holdsFor(now time.Time) time.Duration {
+// HoldsFor returns for how much longer the write holds back its object.
+func (w *Row) HoldsFor(now time.Time) time.Duration {
 	switch state, with := w.state(), w.table.tracker; {
 	case state >= writeOverdue:
 		return 0
-	case state == writeShown && !with.waitsForCache:
-		return with.limits.hold - now.Sub(w.since)
+	case state == writeShown && !with.WaitsForCache:
+		return with.Limits.Hold - now.Sub(w.since)
 	default:
-		return untilItChanges
+		return UntilItChanges
 	}
 }
 
 // isAwaited says whether a read may have to wait for the write. The caller holds the mutex.
-func (w *ownWrite) isAwaited() bool {
+func (w *Row) isAwaited() bool {
 	state := w.state()
 	return state == writeAnswered || (state == writeUnknown && w.lookup.readsBack)
 }
 
 // isExpected says whether later writes of the key only arrive after this one.
-func (w *ownWrite) isExpected() bool {
+func (w *Row) isExpected() bool {
 	state := w.state()
 	return w.isCertain && state < writeOverdue
 }
 
-// notify returns false if nothing has to wait for the write anymore. Otherwise, each change calls onChange, without a
+// Notify returns false if nothing has to wait for the write anymore. Otherwise, each change calls onChange, without a
 // lock.
-func (w *ownWrite) notify(onChange func()) bool {
+func (w *Row) Notify(onChange func()) bool {
 	w.table.mu.Lock()
 	defer w.table.mu.Unlock()
 	if w.state() >= writeOverdue {
@@ -119,7 +123,7 @@ func (w *ownWrite) notify(onChange func()) bool {
 
 // nextChange returns nil unless the condition holds, which it checks under the mutex. The channel is closed at the
 // write's next change.
-func (w *ownWrite) nextChange(condition func(*ownWrite) bool) <-chan struct{} {
+func (w *Row) nextChange(condition func(*Row) bool) <-chan struct{} {
 	w.table.mu.Lock()
 	defer w.table.mu.Unlock()
 	if !condition(w) {
@@ -137,18 +141,18 @@ func mayBeSame(one, other types.UID) bool {
 }
 
 // isShownBy says whether the informer has received the write.
-func (w *ownWrite) isShownBy(view cacheView) bool {
-	if w.isUnknown || view.isBlocked {
+func (w *Row) isShownBy(view healing.CacheView) bool {
+	if w.isUnknown || view.IsBlocked {
 		return false
 	}
-	isRemoved := w.isDeletion && mayBeSame(view.removed.uid, w.uid) &&
-		view.removed.version > w.after && view.removed.version >= w.version
-	switch cached := view.cached; {
+	isRemoved := w.isDeletion && mayBeSame(view.Removed.Uid, w.uid) &&
+		view.Removed.Version > w.after && view.Removed.Version >= w.version
+	switch cached := view.Cached; {
 	case cached == nil && w.isUnseen:
 		return isRemoved
 	case cached == nil:
-		return !w.isSelected || view.reached >= w.version
-	case cmp.Or(versionOf(cached), view.reached) < w.version: // A Transform may have removed the object's version.
+		return !w.isSelected || view.Reached >= w.version
+	case cmp.Or(apiserver.VersionOf(cached), view.Reached) < w.version: // A Transform may have removed the object's version.
 		return false
 	case w.shows == nil:
 		return true
@@ -161,12 +165,12 @@ func (w *ownWrite) isShownBy(view cacheView) bool {
 	}
 }
 
-// startWaitSpan starts a child that ends after the skipped reconcile.
-func (w *ownWrite) startWaitSpan(ctx context.Context, identity []attribute.KeyValue) trace.Span {
-	_, span := tracer.Start(ctx, "wait for "+w.scope.Resource)
+// StartWaitSpan starts a child that ends after the skipped reconcile.
+func (w *Row) StartWaitSpan(ctx context.Context, identity []attribute.KeyValue) trace.Span {
+	_, span := telemetry.Tracer.Start(ctx, "wait for "+w.Scope.Resource)
 	span.SetAttributes(identity...)
-	span.SetAttributes(waitReason.String("stale_cache"))
-	span.SetAttributes(attribute.String("stalewatch.resource", resourceName(w.scope.GroupVersionResource)))
+	span.SetAttributes(telemetry.WaitReason.String("stale_cache"))
+	span.SetAttributes(attribute.String("stalewatch.resource", apiserver.ResourceName(w.Scope.GroupVersionResource)))
 	if w.isDeletion {
 		span.SetAttributes(attribute.String("stalewatch.wait.deleted_uid", string(w.uid)))
 	} else if w.version > 0 {
@@ -175,19 +179,19 @@ func (w *ownWrite) startWaitSpan(ctx context.Context, identity []attribute.KeyVa
 	return span
 }
 
-// reportTimeout does nothing unless the write has ended a wait with its limit.
-func (w *ownWrite) reportTimeout(ctx context.Context, controller string) {
+// ReportTimeout does nothing unless the write has ended a wait with its limit.
+func (w *Row) ReportTimeout(ctx context.Context, controller string) {
 	if w.state() < writeOverdue || !w.hasTimedOut {
 		return
 	}
-	resource := w.scope.GroupResource()
+	resource := w.Scope.GroupResource()
 	waited := time.Since(w.since).Round(time.Second)
-	logger := loggerFrom(ctx).WithValues("resource", resource.String(), "key", w.key, "waited", waited.String())
+	logger := telemetry.LoggerFrom(ctx).WithValues("resource", resource.String(), "key", w.key, "waited", waited.String())
 	if w.isCertain {
-		timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing).Inc()
+		telemetry.Timeouts.WithLabelValues(controller, resource.Group, resource.Resource, telemetry.WriteMissing).Inc()
 		logger.Error(nil, "The cache still lacks a write, but the next reconcile no longer waits for it")
 		return
 	}
-	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt).Inc()
+	telemetry.Timeouts.WithLabelValues(controller, resource.Group, resource.Resource, telemetry.WriteInDoubt).Inc()
 	logger.Info("The cache may never receive a write, so the next reconcile no longer waits for it")
 }

@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"net/http"
@@ -6,21 +6,24 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestAListWaitsForAWriteToAnObjectThatOnlyTheOverlayLetsMatch(t *testing.T) {
 	t.Parallel()
 	idle := overlaidTable()
-	idle.tracker.delaysReads = true
-	idle.put(withVersion("a", "2", "gold"))
-	relabeled := withVersion("a", "3", "gold", "draining")
+	idle.tracker.DelaysReads = true
+	idle.put(testkit.WithVersion("a", "2", "gold"))
+	relabeled := testkit.WithVersion("a", "3", "gold", "draining")
 	relabeled.SetGroupVersionKind(idle.cachedType.GroupVersionKind)
 	if !idle.send(http.MethodPut, "a")(relabeled) {
 		t.Fatal("reads don't show the new label")
 	}
-	idle.beginWrite(target{name: "a"}).answer(parseWrites(http.MethodPost, target{name: "a", subresource: "eviction"}, nil, nil))
+	idle.beginWrite(apiserver.Target{Name: "a"}).answer(parseWrites(http.MethodPost, apiserver.Target{Name: "a", Subresource: "eviction"}, nil, nil))
 	for label, expected := range map[string]int{"draining": 1, "other": 0} {
-		read := cachedRead{options: &listOptions{labelSelector: labels.SelectorFromSet(labels.Set{label: "yes"})}}
+		read := cachedRead{options: &ListOptions{LabelSelector: labels.SelectorFromSet(labels.Set{label: "yes"})}}
 		if actual := len(read.affectingWrites(idle)); actual != expected {
 			t.Errorf("a List with the label %q waits for %d writes, expected %d", label, actual, expected)
 		}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -9,6 +9,11 @@ import (
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
+
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // This file makes a cached read wait for a write that the overlay can't show.
@@ -28,7 +33,7 @@ const (
 )
 
 // readDelay remembers that writes take too long to reach an informer for reads to wait for them. That ends when a write
-// arrives in time, or lagHolds after the last one that didn't.
+// arrives in time, or LagHolds after the last one that didn't.
 type readDelay struct {
 	lateUntil atomic.Int64
 }
@@ -42,59 +47,59 @@ func (d *readDelay) noteArrival(delay time.Duration) {
 
 func (d *readDelay) noteMissing(age time.Duration) {
 	if age > readWaitLimit {
-		d.lateUntil.Store(int64(currentMoment() + lagHolds))
+		d.lateUntil.Store(int64(clock.Now() + cachestate.LagHolds))
 	}
 }
 
 func (d *readDelay) isLate() bool {
-	return currentMoment() < moment(d.lateUntil.Load())
+	return clock.Now() < clock.Moment(d.lateUntil.Load())
 }
 
 // awaitWrites returns once the store has the writes that could affect the read, or has had its time. The read goes
 // ahead in either case.
 func (t *table) awaitWrites(ctx context.Context, read cachedRead, readBegan time.Time) {
-	current := runFrom(ctx)
+	current := RunFrom(ctx)
 	// A goroutine that outlives its reconcile would otherwise use up one budget for good.
 	if current != nil && !current.isRunning() {
 		current = nil
 	}
 	writes := read.affectingWrites(t)
-	if len(writes) == 0 || (current == nil && isInEventHandler()) {
+	if len(writes) == 0 || (current == nil && healing.IsInEventHandler()) {
 		return
 	}
 	t.awaitReadBack(ctx, writes)
-	writes = slices.DeleteFunc(writes, func(row *ownWrite) bool { return row.state() != writeAnswered })
+	writes = slices.DeleteFunc(writes, func(row *Row) bool { return row.state() != writeAnswered })
 	if len(writes) == 0 {
 		return
 	}
-	if t.readDelay.isLate() || t.informer.isFailing() {
+	if t.readDelay.isLate() || t.informer.IsFailing() {
 		t.countRead(current, readCacheLate)
 		return
 	}
 	began := time.Now()
-	span := noSpan
+	span := telemetry.NoSpan
 	if current != nil && trace.SpanFromContext(ctx).IsRecording() {
-		span = writes[0].startWaitSpan(ctx, identityOf(current.controller, current.request))
+		span = writes[0].StartWaitSpan(ctx, telemetry.IdentityOf(current.Controller, current.Request))
 	}
 	deadline := readBegan.Add(readWaitLimit)
 	if current != nil {
-		deadline = began.Add(readWaitLimit - time.Duration(current.readWait.Load()))
+		deadline = began.Add(readWaitLimit - time.Duration(current.ReadWait.Load()))
 	}
 	result := t.awaitAll(ctx, writes, deadline)
 	if current != nil {
-		current.readWait.Add(int64(time.Since(began)))
+		current.ReadWait.Add(int64(time.Since(began)))
 	}
 	span.End()
 	t.countRead(current, result)
 }
 
-func (t *table) awaitAll(ctx context.Context, writes []*ownWrite, deadline time.Time) string {
+func (t *table) awaitAll(ctx context.Context, writes []*Row, deadline time.Time) string {
 	for _, missing := range writes {
 		limit := missing.since.Add(readWaitLimit)
 		if deadline.Before(limit) {
 			limit = deadline
 		}
-		if awaitChange(ctx, missing.nextChange((*ownWrite).isAwaited), limit); missing.state() == writeAnswered {
+		if awaitChange(ctx, missing.nextChange((*Row).isAwaited), limit); missing.state() == writeAnswered {
 			t.readDelay.noteMissing(time.Since(missing.since))
 			return readGaveUp
 		}
@@ -116,7 +121,7 @@ func awaitChange(ctx context.Context, changed <-chan struct{}, deadline time.Tim
 	}
 }
 
-func (t *table) countRead(current *run, result string) {
-	cached := t.informer.scope.Load()
-	readWaits.WithLabelValues(current.controllerName(), cached.Group, cached.Resource, result).Inc()
+func (t *table) countRead(current *Run, result string) {
+	cached := t.informer.Scope.Load()
+	telemetry.ReadWaits.WithLabelValues(current.controllerName(), cached.Group, cached.Resource, result).Inc()
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -9,23 +9,25 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
-// run is one call of a Reconciler. It is also its context, and so reaches the transport.
-type run struct {
+// Run is one call of a Reconciler. It is also its context, and so reaches the transport.
+type Run struct {
 	context.Context
-	controller string
-	follow     func(schema.GroupResource, []*ownWrite)
-	origins    *origins
-	// request is nil unless the reconcile is traced.
-	request       any
-	isMeasureOnly bool
-	// readWait is how long its reads have waited so far.
-	readWait atomic.Int64
-	// correctedReads counts those whose result the overlay has changed.
-	correctedReads atomic.Int64
-	// hasChanged means that a write has succeeded, and is not known to have left its object as it was.
-	hasChanged atomic.Bool
+	Controller string
+	Follow     func(schema.GroupResource, []*Row)
+	Origins    *triggers.Origins
+	// Request is nil unless the reconcile is traced.
+	Request       any
+	IsMeasureOnly bool
+	// ReadWait is how long its reads have waited so far.
+	ReadWait atomic.Int64
+	// CorrectedReads counts those whose result the overlay has changed.
+	CorrectedReads atomic.Int64
+	// HasChanged means that a write has succeeded, and is not known to have left its object as it was.
+	HasChanged atomic.Bool
 
 	mu       sync.Mutex
 	hasEnded bool
@@ -35,7 +37,7 @@ type run struct {
 
 type runKey struct{}
 
-func (r *run) Value(key any) any {
+func (r *Run) Value(key any) any {
 	if key == (runKey{}) {
 		return r
 	}
@@ -43,48 +45,48 @@ func (r *run) Value(key any) any {
 }
 
 // String keeps a log of the context from reading the fields.
-func (r *run) String() string {
-	return "reconcile of " + r.controller
+func (r *Run) String() string {
+	return "reconcile of " + r.Controller
 }
 
-// runFrom returns nil outside of a reconcile.
-func runFrom(ctx context.Context) *run {
-	current, _ := ctx.Value(runKey{}).(*run)
+// RunFrom returns nil outside of a reconcile.
+func RunFrom(ctx context.Context) *Run {
+	current, _ := ctx.Value(runKey{}).(*Run)
 	return current
 }
 
 // controllerName is empty for nil.
-func (r *run) controllerName() string {
+func (r *Run) controllerName() string {
 	if r == nil {
 		return ""
 	}
-	return r.controller
+	return r.Controller
 }
 
 // adopt makes the next reconcile wait for the writes. After the end of this reconcile it refuses, and returns false: a
 // goroutine that keeps writing could otherwise block the object for good.
-func (r *run) adopt(resource schema.GroupResource, writes []*ownWrite) bool {
+func (r *Run) adopt(resource schema.GroupResource, writes []*Row) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.hasEnded {
-		r.follow(resource, writes)
+		r.Follow(resource, writes)
 	}
 	return !r.hasEnded
 }
 
-func (r *run) isRunning() bool {
+func (r *Run) isRunning() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return !r.hasEnded
 }
 
-func (r *run) end() {
+func (r *Run) End() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hasEnded = true
 }
 
-func (r *run) nameInterval(after time.Duration, name string) {
+func (r *Run) NameInterval(after time.Duration, name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.named == nil {
@@ -93,8 +95,8 @@ func (r *run) nameInterval(after time.Duration, name string) {
 	r.named[after] = name
 }
 
-// intervalOf is empty if the duration has no name.
-func (r *run) intervalOf(after time.Duration) string {
+// IntervalOf is empty if the duration has no name.
+func (r *Run) IntervalOf(after time.Duration) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.named[after]

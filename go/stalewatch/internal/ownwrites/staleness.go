@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
-import "time"
+import (
+	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+)
 
 // staleness is what the program's own writes show about how far an informer is behind. The table's mutex guards it.
 type staleness struct {
@@ -11,12 +17,12 @@ type staleness struct {
 	// listedUntil is a time before the last consistent list that the package has asked for.
 	listedUntil    time.Time
 	highestWritten uint64
-	lateness       lateness
+	lateness       cachestate.Lateness
 }
 
 // noteReceived counts only a write that has changed its object, and whose very result is in the store.
-func (s *staleness) noteReceived(received *ownWrite, view cacheView) {
-	isResult := view.cached != nil && versionOf(view.cached) == received.version && received.version > received.after
+func (s *staleness) noteReceived(received *Row, view healing.CacheView) {
+	isResult := view.Cached != nil && apiserver.VersionOf(view.Cached) == received.version && received.version > received.after
 	if isResult && received.since.After(s.receivedUntil) {
 		s.receivedUntil = received.since
 	}
@@ -31,25 +37,25 @@ func (s *staleness) noteRelisted(askedAt time.Time, stored uint64) {
 	}
 }
 
-func (t *table) lastWritten() uint64 {
+func (t *table) LastWritten() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.highestWritten
 }
 
-func (t *table) lag(now time.Time) cacheLag {
+func (t *table) Lag(now time.Time) cachestate.CacheLag {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var lag cacheLag
+	var lag cachestate.CacheLag
 	for _, writes := range t.writes {
 		for _, write := range writes {
 			if write.isCertain {
-				lag.missing = max(lag.missing, now.Sub(write.since))
+				lag.Missing = max(lag.Missing, now.Sub(write.since))
 			}
 		}
 	}
-	t.lateness.lagged(lag.missing, now)
-	lag.late = t.lateness.held(now)
-	lag.hasWrites = t.highestWritten > 0 || lag.missing > 0
+	t.lateness.Lagged(lag.Missing, now)
+	lag.Late = t.lateness.Held(now)
+	lag.HasWrites = t.highestWritten > 0 || lag.Missing > 0
 	return lag
 }

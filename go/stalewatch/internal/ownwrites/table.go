@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"maps"
@@ -11,6 +11,10 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // This file keeps an informer's table of the writes that its store lacks, and moves them through their states.
@@ -20,8 +24,8 @@ import (
 
 // table has the writes that one informer's store lacks.
 type table struct {
-	informer   *informer
-	tracker    *tracker
+	informer   *healing.Informer
+	tracker    *Tracker
 	cachedType cachedType
 	// objectType is the pointer type of its objects.
 	objectType reflect.Type
@@ -36,7 +40,7 @@ type table struct {
 
 	mu sync.Mutex
 	// writes has the rows by key, the oldest first.
-	writes  map[string][]*ownWrite
+	writes  map[string][]*Row
 	lookups lookups
 	staleness
 }
@@ -46,32 +50,32 @@ func (t *table) isRead() bool {
 	return t.isReadLive == nil || !t.isReadLive.Load()
 }
 
-// noteStored spares most events the cost of their key.
-func (t *table) noteStored(object metav1.Object) {
-	if !t.isSettled() {
-		t.check(keyOf(object), versionOf(object))
+// NoteStored spares most events the cost of their key.
+func (t *table) NoteStored(object metav1.Object) {
+	if !t.IsSettled() {
+		t.check(apiserver.KeyOf(object), apiserver.VersionOf(object))
 		t.checkNameless(object.GetNamespace())
 	}
 }
 
-func (t *table) noteRemoved(object metav1.Object) {
-	if !t.isSettled() {
-		t.check(keyOf(object), 0)
+func (t *table) NoteRemoved(object metav1.Object) {
+	if !t.IsSettled() {
+		t.check(apiserver.KeyOf(object), 0)
 		t.checkNameless(object.GetNamespace())
 	}
 }
 
-func (t *table) isSettled() bool {
+func (t *table) IsSettled() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.writes) == 0 && t.overlay.count.Load() == 0
 }
 
-// checkAll finds what no event tells: that a wait has reached its limit, or that a bookmark or a list has passed a
+// CheckAll finds what no event tells: that a wait has reached its limit, or that a bookmark or a list has passed a
 // write.
-func (t *table) checkAll(stored uint64) {
+func (t *table) CheckAll(stored uint64) {
 	t.mu.Lock()
-	t.noteRelisted(t.informer.relistedSince(stored), stored)
+	t.noteRelisted(t.informer.RelistedSince(stored), stored)
 	keys := slices.Collect(maps.Keys(t.writes))
 	for key := range t.overlay.snapshot() {
 		if len(t.writes[key]) == 0 {
@@ -84,9 +88,9 @@ func (t *table) checkAll(stored uint64) {
 	}
 }
 
-// recheck is for the writes that hold a request, because a store can be ahead of the events that its informer has
+// Recheck is for the writes that hold a request, because a store can be ahead of the events that its informer has
 // delivered. It also asks the API server about those that a list can explain.
-func recheck(writes []*ownWrite) {
+func Recheck(writes []*Row) {
 	tables := map[*table]bool{}
 	for _, row := range writes {
 		row.table.check(row.key, 0)
@@ -98,17 +102,17 @@ func recheck(writes []*ownWrite) {
 }
 
 // beginWrite is for just before the request. Call endFlight after it.
-func (t *table) beginWrite(written target) *ownWrite {
-	sent := &ownWrite{table: t, flight: t.beginFlight(written)}
+func (t *table) beginWrite(written apiserver.Target) *Row {
+	sent := &Row{table: t, flight: t.beginFlight(written)}
 	sent.progress.Store(int32(writeSent))
-	if written.name != "" {
-		sent.before = t.informer.get(written.key())
+	if written.Name != "" {
+		sent.before = t.informer.Get(written.Key())
 	}
 	return sent
 }
 
 // answer takes what the request has done, and returns a row for each write that the store lacks.
-func (sent *ownWrite) answer(writes []write) []*ownWrite {
+func (sent *Row) answer(writes []write) []*Row {
 	t, before, inFlight := sent.table, sent.before, sent.flight
 	sent.before, sent.flight = nil, nil
 	isShown := len(writes) == 1 && t.overlayWrite(inFlight, writes[0], before)
@@ -119,28 +123,28 @@ func (sent *ownWrite) answer(writes []write) []*ownWrite {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.informer.isDead() {
+	if t.informer.IsDead() {
 		return nil
 	}
-	t.informer.poller.wake()
-	var added []*ownWrite
+	t.informer.Poller.Wake()
+	var added []*Row
 	for index, done := range writes {
 		row := sent
 		if index > 0 {
-			row = &ownWrite{table: t}
+			row = &Row{table: t}
 		}
 		row.write = done
 		row.lookup.readsBack = done.lacksResult && inFlight != nil
 		if row.uid == "" && aimedAt != nil {
 			row.uid = aimedAt.GetUID()
 		}
-		view := t.informer.view(done.key, 0)
-		t.settleOverlay(done.key, view, currentMoment())
-		state := t.expect(row, before, view.cached, isShown)
+		view := t.informer.View(done.key, 0)
+		t.settleOverlay(done.key, view, clock.Now())
+		state := t.expect(row, before, view.Cached, isShown)
 		// A write that changes nothing returns an old version, which shows no progress.
 		isProgress := done.version > t.highestWritten && row.isSelected && row.isCertain
 		t.highestWritten = max(t.highestWritten, done.version)
-		if slices.ContainsFunc(t.writes[done.key], (*ownWrite).isExpected) || !row.isShownBy(view) {
+		if slices.ContainsFunc(t.writes[done.key], (*Row).isExpected) || !row.isShownBy(view) {
 			t.writes[done.key] = append(t.writes[done.key], row)
 			t.change(row, func() { row.progress.Store(int32(state)) })
 			added = append(added, row)
@@ -149,7 +153,7 @@ func (sent *ownWrite) answer(writes []write) []*ownWrite {
 		row.progress.Store(int32(writeSeen))
 		t.noteReceived(row, view)
 		if isProgress && len(t.writes) == 0 {
-			t.lateness.arrived(0, row.since)
+			t.lateness.Arrived(0, row.since)
 			t.readDelay.noteArrival(0)
 		}
 	}
@@ -157,12 +161,12 @@ func (sent *ownWrite) answer(writes []write) []*ownWrite {
 }
 
 // expect works out what the write means for this informer. The caller holds the mutex.
-func (t *table) expect(row *ownWrite, before, cached metav1.Object, isShown bool) writeState {
-	row.scope, row.since = t.informer.scope.Load(), time.Now()
+func (t *table) expect(row *Row, before, cached metav1.Object, isShown bool) writeState {
+	row.Scope, row.since = t.informer.Scope.Load(), time.Now()
 	pending, _ := t.overlay.lookUp(row.key)
 	match := t.matchOf(row, pending, isShown)
 	if before != nil {
-		row.after = versionOf(before)
+		row.after = apiserver.VersionOf(before)
 	}
 	followsOther := false
 	for _, earlier := range t.writes[row.key] {
@@ -173,12 +177,12 @@ func (t *table) expect(row *ownWrite, before, cached metav1.Object, isShown bool
 	isTarget := func(object metav1.Object) bool { return object != nil && mayBeSame(object.GetUID(), row.uid) }
 	if row.version == 0 && row.shows != nil && !followsOther && !isTarget(before) && !isTarget(cached) {
 		// If selectors can explain the absence of a deleted object, they are far more likely than a late event.
-		row.isUnseen = !row.isDeletion || row.scope.alwaysHolds(row.key)
+		row.isUnseen = !row.isDeletion || row.Scope.AlwaysHolds(row.key)
 	}
-	row.isSelected = match != noMatch
-	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen && (cached != nil || match != possibleMatch)
+	row.isSelected = match != apiserver.NoMatch
+	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen && (cached != nil || match != apiserver.PossibleMatch)
 	// Only waiting reads need the objects, and a stalled cache can be missing minutes' worth of writes.
-	if !isShown && t.tracker.delaysReads && (row.lookup.readsBack || !t.readDelay.isLate()) {
+	if !isShown && t.tracker.DelaysReads && (row.lookup.readsBack || !t.readDelay.isLate()) {
 		t.keepCandidates(row, pending.resolve(cached))
 	} else {
 		row.object = nil
@@ -195,41 +199,41 @@ func (t *table) expect(row *ownWrite, before, cached metav1.Object, isShown bool
 }
 
 // matchOf says whether the informer's selectors let the result of the write in.
-func (t *table) matchOf(row *ownWrite, pending entry, isShown bool) match {
+func (t *table) matchOf(row *Row, pending entry, isShown bool) apiserver.Match {
 	if row.object == nil {
 		// A Scale has no labels.
-		if row.version > 0 && row.scope.alwaysHolds(row.key) {
-			return certainMatch
+		if row.version > 0 && row.Scope.AlwaysHolds(row.key) {
+			return apiserver.CertainMatch
 		}
-		return noMatch
+		return apiserver.NoMatch
 	}
 	// The overlay has seen more than the metadata.
-	switch found := row.scope.matches(row.object); {
-	case found != possibleMatch || !isShown:
+	switch found := row.Scope.Matches(row.object); {
+	case found != apiserver.PossibleMatch || !isShown:
 		return found
 	case pending.object != nil:
-		return certainMatch
+		return apiserver.CertainMatch
 	default:
-		return noMatch
+		return apiserver.NoMatch
 	}
 }
 
-func (t *table) keepCandidates(row *ownWrite, shown metav1.Object) {
+func (t *table) keepCandidates(row *Row, shown metav1.Object) {
 	switch previous := shown.(type) {
 	case *candidate:
 		row.previous = previous
-	case apiObject:
-		row.previous = &candidate{apiObject: previous}
+	case apiserver.Object:
+		row.previous = &candidate{Object: previous}
 	}
 	// A read-back replaces a response that isn't the result.
 	if result := t.decodeResponse(row.write); result != nil && !row.lacksResult {
-		row.result = &candidate{apiObject: result}
+		row.result = &candidate{Object: result}
 	}
 }
 
 // change applies a change to a row of the table, and wakes the reads that wait for it. The caller holds the mutex, and
 // calls the result without it, unless that is nil.
-func (t *table) change(row *ownWrite, apply func()) (onChange func()) {
+func (t *table) change(row *Row, apply func()) (onChange func()) {
 	wasAwaited := row.isAwaited()
 	apply()
 	if isAwaited := row.isAwaited(); isAwaited && !wasAwaited {
@@ -270,8 +274,8 @@ func (t *table) endWaits(key string, seen uint64, now time.Time) (callbacks []fu
 	if _, isOverlaid := t.overlay.lookUp(key); !isOverlaid && len(rows) == 0 {
 		return nil
 	}
-	view := t.informer.view(key, seen)
-	t.settleOverlay(key, view, momentOf(now))
+	view := t.informer.View(key, seen)
+	t.settleOverlay(key, view, clock.Of(now))
 	followsOther, hasOverdue := false, false
 	remaining := rows[:0]
 	for _, row := range rows {
@@ -295,14 +299,14 @@ func (t *table) endWaits(key string, seen uint64, now time.Time) (callbacks []fu
 		delete(t.writes, key)
 	}
 	if len(t.writes) == 0 {
-		t.lateness.caughtUp()
+		t.lateness.CaughtUp()
 	}
 	return callbacks
 }
 
 // nextState also notes how late the write is. If it follows another one that's still missing, such as a create, the
 // absence of the object says nothing about it. The caller holds the mutex.
-func (t *table) nextState(row *ownWrite, view cacheView, followsOther bool, now time.Time) writeState {
+func (t *table) nextState(row *Row, view healing.CacheView, followsOther bool, now time.Time) writeState {
 	state, age := row.state(), now.Sub(row.since)
 	switch {
 	case !followsOther && row.isShownBy(view), t.hasWhatWasListed(&row.lookup, view):
@@ -310,19 +314,19 @@ func (t *table) nextState(row *ownWrite, view cacheView, followsOther bool, now 
 			t.noteReceived(row, view)
 		}
 		if row.isCertain {
-			t.lateness.arrived(age, now)
+			t.lateness.Arrived(age, now)
 			t.readDelay.noteArrival(age)
 		}
 		return writeSeen
-	case t.informer.isDead(), row.since.Before(t.listedUntil):
+	case t.informer.IsDead(), row.since.Before(t.listedUntil):
 		return writeSeen
 	case state == writeOverdue && row.since.Before(t.receivedUntil):
 		// Events are in order, so a write that a later one has overtaken went elsewhere, or has left no trace.
 		return writeSeen
 	case state == writeOverdue:
 		return state
-	case age >= t.tracker.limits.of(row):
-		row.hasTimedOut = row.holdsFor(now) == untilItChanges
+	case age >= t.tracker.Limits.of(row):
+		row.hasTimedOut = row.HoldsFor(now) == UntilItChanges
 		return writeOverdue
 	default:
 		if row.isCertain {

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
 	"sync"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // A standby's informers are already running if the program has called IndexField. Suppose that the leader creates a Job
@@ -13,26 +17,26 @@ import (
 // each informer that began before the election gets a write with an unknown outcome, and no gate starts until they are
 // all seen. An informer that begins later lists the current state anyway.
 
-// election belongs to a manager with leader election.
-type election struct {
+// Election belongs to a manager with leader election.
+type Election struct {
 	mu     sync.Mutex
 	hasWon bool
 	// writes stand for those of earlier leaders.
-	writes []*ownWrite
+	writes []*Row
 }
 
-// win may only be called once the process leads. It returns the same writes each time.
-func (e *election) win(home *group) []*ownWrite {
+// Win may only be called once the process leads. It returns the same writes each time.
+func (e *Election) Win(home *healing.Group) []*Row {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.hasWon {
 		return e.writes
 	}
 	e.hasWon = true
-	for _, each := range allInformers.list() {
+	for _, each := range healing.AllInformers.List() {
 		own := tableOf(each)
-		if each.group.ofManager() == home && each.receivesWrites() && own.isRead() && !each.isUnwatchable.Load() {
-			rows := (&ownWrite{table: own}).answer(unknownWrite(target{}))
+		if each.Group.OfManager() == home && each.ReceivesWrites() && own.isRead() && !each.IsUnwatchable.Load() {
+			rows := (&Row{table: own}).answer(unknownWrite(apiserver.Target{}))
 			own.requestLookups(rows)
 			e.writes = append(e.writes, rows...)
 		}
@@ -40,21 +44,21 @@ func (e *election) win(home *group) []*ownWrite {
 	return e.writes
 }
 
-func (e *election) isWon() bool {
+func (e *Election) IsWon() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.hasWon
 }
 
-// awaitSeen returns false if the context ends first.
-func (w *ownWrite) awaitSeen(ctx context.Context, controller string) bool {
+// AwaitSeen returns false if the context ends first.
+func (w *Row) AwaitSeen(ctx context.Context, controller string) bool {
 	slow := time.AfterFunc(readWaitLimit, func() {
-		loggerFrom(ctx).Info("Waiting for a cache to receive the previous leader's writes",
-			"resource", resourceName(w.scope.GroupVersionResource))
+		telemetry.LoggerFrom(ctx).Info("Waiting for a cache to receive the previous leader's writes",
+			"resource", apiserver.ResourceName(w.Scope.GroupVersionResource))
 	})
 	defer slow.Stop()
 	for {
-		changed := w.nextChange(func(row *ownWrite) bool { return row.state() < writeOverdue })
+		changed := w.nextChange(func(row *Row) bool { return row.state() < writeOverdue })
 		if changed == nil {
 			break
 		}
@@ -64,6 +68,6 @@ func (w *ownWrite) awaitSeen(ctx context.Context, controller string) bool {
 			return false
 		}
 	}
-	w.reportTimeout(ctx, controller)
+	w.ReportTimeout(ctx, controller)
 	return true
 }

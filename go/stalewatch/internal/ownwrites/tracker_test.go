@@ -1,4 +1,4 @@
-package stalewatch
+package ownwrites
 
 import (
 	"testing"
@@ -6,11 +6,11 @@ import (
 )
 
 func TestLimitsFollowMaxWait(t *testing.T) {
-	for maxWait, expected := range map[time.Duration]limits{
-		0:           {wait: 5 * time.Minute, doubt: 5 * time.Second, hold: shortHold, event: eventWait},
-		time.Second: {wait: time.Second, doubt: time.Second, hold: shortHold, event: eventWait},
+	for maxWait, expected := range map[time.Duration]Limits{
+		0:           {Wait: 5 * time.Minute, Doubt: 5 * time.Second, Hold: ShortHold, Event: eventWait},
+		time.Second: {Wait: time.Second, Doubt: time.Second, Hold: ShortHold, Event: eventWait},
 	} {
-		if actual, err := newLimits(maxWait); err != nil || actual != expected {
+		if actual, err := NewLimits(maxWait); err != nil || actual != expected {
 			t.Errorf("MaxWait %v gives %+v: %v", maxWait, actual, err)
 		}
 	}

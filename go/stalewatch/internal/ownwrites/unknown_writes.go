@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"context"
@@ -11,6 +11,9 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
 )
 
 // Suppose that a create times out. It may have been applied, so its object must wait until the store has everything
@@ -26,20 +29,20 @@ func (t *table) verify(of batch) {
 	var lacking map[string]uint64
 	var err error
 	if of.needsHead {
-		head, err = t.informer.probeVersion(t.informer.group.ofManager().lifetime, "")
+		head, err = t.informer.ProbeVersion(t.informer.Group.OfManager().Lifetime, "")
 		t.payForList(0)
 	} else {
 		head, lacking, err = t.compareWithList(of)
 	}
-	t.finishBatch(of, func(row *ownWrite) {
+	t.finishBatch(of, func(row *Row) {
 		switch {
-		case (err == nil && head == 0) || (err != nil && failureOf(err).isRefusal()):
+		case (err == nil && head == 0) || (err != nil && cachestate.FailureOf(err).IsRefusal()):
 			row.lookup.isRefused = true
 		case err != nil:
-			t.lookUpAfter(row, max(t.informer.group.pollPeriod, time.Since(row.since)/4))
+			t.lookUpAfter(row, max(t.informer.Group.PollPeriod, time.Since(row.since)/4))
 		case lacking == nil:
 			row.lookup.head = head
-			t.lookUpAfter(row, t.tracker.limits.event)
+			t.lookUpAfter(row, t.tracker.Limits.Event)
 		case isNameless(row.key):
 			row.lookup.head, row.lookup.lacking = head, maps.Clone(lacking)
 		default:
@@ -53,18 +56,18 @@ func (t *table) verify(of batch) {
 
 // compareWithList returns the version of a consistent list, and the objects in which the store is behind it.
 func (t *table) compareWithList(of batch) (head uint64, lacking map[string]uint64, err error) {
-	list := t.beginFlight(target{})
+	list := t.beginFlight(apiserver.Target{})
 	defer t.overlay.endFlight(list)
 	lacking = map[string]uint64{}
 	head, err = t.listAll(func(ctx context.Context, options metav1.ListOptions) (metav1.ListMeta, int, error) {
-		page, err := t.informer.group.listVersions(ctx, of.scope, options)
-		maps.Copy(lacking, page.objects)
-		return page.ListMeta, len(page.objects), err
+		page, err := t.informer.Group.ListVersions(ctx, of.scope, options)
+		maps.Copy(lacking, page.Objects)
+		return page.ListMeta, len(page.Objects), err
 	})
 	if err != nil {
 		return 0, nil, err
 	}
-	items, isRead := t.informer.items()
+	items, isRead := t.informer.Items()
 	if !isRead {
 		return 0, nil, errBlockedStore
 	}
@@ -80,10 +83,10 @@ func (t *table) compareWithList(of batch) (head uint64, lacking map[string]uint6
 	}
 	for _, item := range items {
 		cached, ok := item.(metav1.Object)
-		if !ok || !of.covers(keyOf(cached)) {
+		if !ok || !of.covers(apiserver.KeyOf(cached)) {
 			continue
 		}
-		if key := keyOf(cached); isAsListed(cached, lacking[key], head) {
+		if key := apiserver.KeyOf(cached); isAsListed(cached, lacking[key], head) {
 			delete(lacking, key)
 		} else if lacking[key] == 0 {
 			lacking[key] = 0

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package ownwrites
 
 import (
 	"io"
@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
 // write is what a request has done to one object. Usually its version says all: a cache has the write once it has that
@@ -42,34 +44,34 @@ type write struct {
 	isListed bool
 }
 
-func unknownWrite(written target) []write {
-	return []write{{key: written.key(), isUnknown: true}}
+func unknownWrite(written apiserver.Target) []write {
+	return []write{{key: written.Key(), isUnknown: true}}
 }
 
 // parseWrites reads a successful response.
-func parseWrites(method string, written target, options *metav1.DeleteOptions, body []byte) []write {
+func parseWrites(method string, written apiserver.Target, options *metav1.DeleteOptions, body []byte) []write {
 	isDelete := method == http.MethodDelete
 	switch {
-	case isDelete && written.name == "":
+	case isDelete && written.Name == "":
 		return parseDeletedList(written, options, body)
-	case written.subresource == "eviction":
-		return []write{{key: written.key(), shows: isTerminating, isDeletion: true, lacksResult: true}}
-	case written.subresource == "binding":
-		return []write{{key: written.key(), shows: isBound, mayNotShow: true, lacksResult: true}}
+	case written.Subresource == "eviction":
+		return []write{{key: written.Key(), shows: isTerminating, isDeletion: true, lacksResult: true}}
+	case written.Subresource == "binding":
+		return []write{{key: written.Key(), shows: isBound, mayNotShow: true, lacksResult: true}}
 	}
 	object := &metav1.PartialObjectMetadata{}
-	if decode(body, object) != nil {
+	if apiserver.Decode(body, object) != nil {
 		return unknownWrite(written)
 	}
-	if object.Kind == statusKind && object.Name == "" {
+	if object.Kind == apiserver.StatusKind && object.Name == "" {
 		status := &metav1.Status{}
-		if !isDelete || decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
+		if !isDelete || apiserver.Decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
 			return unknownWrite(written)
 		}
-		return []write{{key: written.key(), uid: status.Details.UID, shows: isTerminating, isDeletion: true, isGone: true}}
+		return []write{{key: written.Key(), uid: status.Details.UID, shows: isTerminating, isDeletion: true, isGone: true}}
 	}
 	// The subresource of an aggregated API may answer with another object, whose version means nothing here.
-	if written.subresource != "" && object.Name != written.name && versionOf(object) > 0 {
+	if written.Subresource != "" && object.Name != written.Name && apiserver.VersionOf(object) > 0 {
 		return unknownWrite(written)
 	}
 	result := writeOf(object, isDelete)
@@ -77,16 +79,16 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 	result.isGone = result.uid != "" && provesRemoval(object, isDelete)
 	result.isProvisional = result.shows != nil && (!isDelete || !isTerminating(object))
 	// A Scale has the version of its object, but not its labels.
-	if written.subresource == "scale" {
+	if written.Subresource == "scale" {
 		result.object, result.lacksResult = nil, true
 	}
 	return []write{result}
 }
 
 // parseDeletedList reads the response to DeleteAllOf, which has each object as it was before.
-func parseDeletedList(written target, options *metav1.DeleteOptions, body []byte) []write {
+func parseDeletedList(written apiserver.Target, options *metav1.DeleteOptions, body []byte) []write {
 	list := &metav1.PartialObjectMetadataList{}
-	if decode(body, list) != nil {
+	if apiserver.Decode(body, list) != nil {
 		return unknownWrite(written)
 	}
 	writes := make([]write, len(list.Items))
@@ -103,7 +105,7 @@ func parseDeletedList(written target, options *metav1.DeleteOptions, body []byte
 }
 
 func writeOf(object metav1.Object, isDelete bool) write {
-	result := write{key: keyOf(object), uid: object.GetUID(), version: versionOf(object), object: object}
+	result := write{key: apiserver.KeyOf(object), uid: object.GetUID(), version: apiserver.VersionOf(object), object: object}
 	result.isDeletion = isDelete || isFinalized(object)
 	// In both cases the object is gone, but the response may still have its last version.
 	if isFinalized(object) {
@@ -158,17 +160,17 @@ var noDeleteOptions = &metav1.DeleteOptions{}
 
 // deleteOptionsOf reads the options of a delete or an eviction, which are in its body. For any other request, and for a
 // body that it cannot read, it returns the defaults.
-func deleteOptionsOf(request *http.Request, written target) *metav1.DeleteOptions {
-	isEviction := written.subresource == "eviction"
+func deleteOptionsOf(request *http.Request, written apiserver.Target) *metav1.DeleteOptions {
+	isEviction := written.Subresource == "eviction"
 	if !isEviction && request.Method != http.MethodDelete {
 		return noDeleteOptions
 	}
 	eviction := &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{}}
-	var content message = eviction.DeleteOptions
+	var content apiserver.Message = eviction.DeleteOptions
 	if isEviction {
 		content = eviction
 	}
-	if decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
+	if apiserver.Decode(copyOfBody(request), content) == nil && eviction.DeleteOptions != nil {
 		return eviction.DeleteOptions
 	}
 	return noDeleteOptions

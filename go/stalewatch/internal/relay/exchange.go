@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package relay
 
 import (
 	"context"
@@ -10,11 +10,14 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // exchange is one request of a relayed reflector. It reaches the relay's own List and Watch through their context.
 type exchange struct {
-	owner   *relays
+	owner   *Relays
 	next    http.RoundTripper
 	request *http.Request
 	number  int
@@ -38,14 +41,14 @@ func (e *exchange) start() context.Context {
 func (e *exchange) send(ctx context.Context, options metav1.ListOptions) (*http.Response, error) {
 	request := e.request.Clone(ctx)
 	request.URL.RawQuery = withOptions(request.URL.Query(), options).Encode()
-	sent := ctx.Value(callKey{}).(*call)
-	if sent.isRenewal {
+	sent := ctx.Value(healing.CallKey{}).(*healing.Call)
+	if sent.IsRenewal {
 		request.Header.Del("Authorization")
-		response, err := e.owner.client.Transport.RoundTrip(request)
-		return response, errorIn(request, response, err)
+		response, err := e.owner.Client.Transport.RoundTrip(request)
+		return response, apiserver.ErrorIn(request, response, err)
 	}
-	response, err := sent.roundTrip(request, e.owner.group, e.next)
-	failed := errorIn(request, response, err)
+	response, err := sent.RoundTrip(request, e.owner.Group, e.next)
+	failed := apiserver.ErrorIn(request, response, err)
 	// If only the package has canceled the request, a renewal has taken its place.
 	if isReplaced := ctx.Err() != nil && e.request.Context().Err() == nil; failed != nil && !isReplaced {
 		e.answers <- answered{response, err}
@@ -73,7 +76,7 @@ func withOptions(query url.Values, options metav1.ListOptions) url.Values {
 }
 
 func isProtobuf(response *http.Response) bool {
-	return strings.Contains(response.Header.Get(contentType), "protobuf")
+	return strings.Contains(response.Header.Get(apiserver.ContentType), "protobuf")
 }
 
 // fail hands a failure to the reflector. After a redirect, its requests go somewhere else, where we can't follow.

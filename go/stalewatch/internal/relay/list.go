@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package relay
 
 import (
 	"context"
@@ -9,6 +9,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/frames"
 )
 
 // listBody passes a list on while the relay reads it, so that a large one isn't held in memory twice.
@@ -23,7 +26,7 @@ type listBodyKey struct{}
 
 func (r *relay) list(sent *exchange, options metav1.ListOptions) (*http.Response, error) {
 	// The source would refuse the list to make client-go drop the version, but a program may always set one.
-	if _, isPending := r.informer.progress.lastRelist(); isPending {
+	if _, isPending := r.informer.Progress.LastRelist(); isPending {
 		options.ResourceVersion, options.ResourceVersionMatch = "", ""
 	}
 	body := &listBody{}
@@ -31,7 +34,7 @@ func (r *relay) list(sent *exchange, options metav1.ListOptions) (*http.Response
 	ctx := context.WithValue(sent.start(), listBodyKey{}, body)
 	ended := make(chan struct{})
 	go func() {
-		_, err := r.informer.source.list(ctx, options)
+		_, err := r.informer.Source.List(ctx, options)
 		r.mu.Lock()
 		r.awaitsReaction = err == nil && r.requests == sent.number
 		r.mu.Unlock()
@@ -57,28 +60,28 @@ func (r *relay) ListWithContext(ctx context.Context, options metav1.ListOptions)
 	}
 	defer func() { _ = response.Body.Close() }()
 	if options.Continue == "" {
-		r.mirror.beginList()
+		r.mirror.BeginList()
 	}
 	passed := *response
 	passed.Body = body
 	sent.answers <- answered{response: &passed}
 
-	read := decodeVersionList
+	read := apiserver.DecodeVersionList
 	if isProtobuf(response) {
-		read = decodeProtobufList
+		read = frames.DecodeProtobufList
 	}
 	copied := &stickyReader{next: io.TeeReader(response.Body, body.writer)}
 	page, err := read(copied)
 	// client-go gets the whole response, even if we can't make sense of it.
 	if _, body.err = io.Copy(io.Discard, copied); body.err != nil {
-		return nil, errorIn(sent.request, nil, body.err)
+		return nil, apiserver.ErrorIn(sent.request, nil, body.err)
 	}
 	if err != nil {
-		r.mirror.beginList()
+		r.mirror.BeginList()
 		return nil, err
 	}
 	sample := &metav1.PartialObjectMetadataList{ListMeta: page.ListMeta}
-	for key, version := range page.objects {
+	for key, version := range page.Objects {
 		sample.Items = []metav1.PartialObjectMetadata{{ObjectMeta: *mirrored(key, version)}}
 		break
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package relay
 
 import (
 	"maps"
@@ -12,12 +12,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // mirror stands in for a relayed informer and its store. It has the key and version of each object that the reflector
 // has accepted, so a list or an event only counts once the reflector has come back for more.
 type mirror struct {
-	informer    *informer
+	informer    *healing.Informer
 	isForgotten atomic.Bool
 
 	mu      sync.Mutex
@@ -25,23 +28,23 @@ type mirror struct {
 	// objects is nil until a list has been accepted.
 	objects map[string]uint64
 	// listed is a list that hasn't been accepted yet. Its objects are nil if there is none.
-	listed versionList
+	listed apiserver.VersionList
 	// hasList means that a list has begun since the last accepted one. If that one was unreadable, listed is empty.
 	hasList bool
 }
 
-func (m *mirror) beginList() {
+func (m *mirror) BeginList() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.listed, m.hasList = versionList{}, true
+	m.listed, m.hasList = apiserver.VersionList{}, true
 }
 
-func (m *mirror) addPage(page versionList) {
+func (m *mirror) addPage(page apiserver.VersionList) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.listed.objects != nil {
-		maps.Copy(m.listed.objects, page.objects)
-		page.objects = m.listed.objects
+	if m.listed.Objects != nil {
+		maps.Copy(m.listed.Objects, page.Objects)
+		page.Objects = m.listed.Objects
 	}
 	m.listed = page
 }
@@ -50,11 +53,11 @@ func (m *mirror) acceptList() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.hasList {
-		m.objects, m.version = m.listed.objects, m.listed.ResourceVersion
-		m.listed, m.hasList = versionList{}, false
-		m.informer.objects.Store(int64(len(m.objects)))
-		m.informer.health.noteAccepted()
-		m.informer.poller.wake()
+		m.objects, m.version = m.listed.Objects, m.listed.ResourceVersion
+		m.listed, m.hasList = apiserver.VersionList{}, false
+		m.informer.Objects.Store(int64(len(m.objects)))
+		m.informer.Health.NoteAccepted()
+		m.informer.Poller.Wake()
 	}
 }
 
@@ -63,23 +66,23 @@ func (m *mirror) apply(kind watch.EventType, object metav1.Object, isListing boo
 	m.mu.Lock()
 	objects := m.objects
 	if isListing {
-		objects, m.listed.ResourceVersion = m.listed.objects, object.GetResourceVersion()
+		objects, m.listed.ResourceVersion = m.listed.Objects, object.GetResourceVersion()
 	} else {
 		m.version = object.GetResourceVersion()
 	}
 	switch {
 	case objects == nil, kind == watch.Bookmark:
 	case kind == watch.Deleted:
-		delete(objects, keyOf(object))
+		delete(objects, apiserver.KeyOf(object))
 	default:
-		objects[keyOf(object)] = versionOf(object)
+		objects[apiserver.KeyOf(object)] = apiserver.VersionOf(object)
 	}
-	m.informer.objects.Store(int64(len(m.objects)))
+	m.informer.Objects.Store(int64(len(m.objects)))
 	m.mu.Unlock()
 	if kind == watch.Deleted {
-		m.informer.noteRemoval(object)
+		m.informer.NoteRemoval(object)
 	}
-	m.informer.poller.wake()
+	m.informer.Poller.Wake()
 }
 
 func (m *mirror) IsStopped() bool {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package relay
 
 import (
 	"net/http"
@@ -10,6 +10,11 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/cachestate"
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 const (
@@ -31,8 +36,8 @@ const (
 //
 // relay_list.go and relay_watch.go handle the two kinds of request.
 type relay struct {
-	informer *informer
-	owner    *relays
+	informer *healing.Informer
+	owner    *Relays
 	key      relayKey
 	mirror   mirror
 
@@ -50,23 +55,23 @@ type relayKey struct {
 	collection string
 }
 
-// relays has those of one rest.Config.
-type relays struct {
-	group *group
-	// newInformer returns one that is yet to be followed.
-	newInformer func(listed target, isExempt bool) *informer
-	// client sends renewals and audits. The headers of a reflector's request have a token that may have expired by then.
-	client *http.Client
+// Relays has those of one rest.Config.
+type Relays struct {
+	Group *healing.Group
+	// NewInformer returns one that is yet to be followed.
+	NewInformer func(listed apiserver.Target, isExempt bool) *healing.Informer
+	// Client sends renewals and audits. The headers of a reflector's request have a token that may have expired by then.
+	Client *http.Client
 
 	mu    sync.Mutex
 	byKey map[relayKey]*relay
 }
 
-// roundTrip returns false for a request that isn't a reflector's, or that we can't follow.
-func (all *relays) roundTrip(
-	request *http.Request, listed target, next http.RoundTripper,
+// RoundTrip returns false for a request that isn't a reflector's, or that we can't follow.
+func (all *Relays) RoundTrip(
+	request *http.Request, listed apiserver.Target, next http.RoundTripper,
 ) (*http.Response, bool, error) {
-	if request.Method != http.MethodGet || listed.name != "" || !isReadable(request) {
+	if request.Method != http.MethodGet || listed.Name != "" || !isReadable(request) {
 		return nil, false, nil
 	}
 	query := request.URL.Query()
@@ -109,7 +114,7 @@ func collectionOf(path string, query url.Values) string {
 }
 
 // relayFor returns nil for a watch that resumes from a list that we haven't seen.
-func (all *relays) relayFor(key relayKey, listed target, query url.Values, resumes bool) *relay {
+func (all *Relays) relayFor(key relayKey, listed apiserver.Target, query url.Values, resumes bool) *relay {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if found := all.byKey[key]; found != nil {
@@ -118,7 +123,7 @@ func (all *relays) relayFor(key relayKey, listed target, query url.Values, resum
 	if resumes {
 		for _, other := range all.byKey {
 			if other.key.reflector == key.reflector && other.abandonList() {
-				all.group.logger.Error(nil, "Informer lists and watches different objects, so its cache can't be right",
+				all.Group.Logger.Error(nil, "Informer lists and watches different objects, so its cache can't be right",
 					"list", other.key.collection, "watch", key.collection,
 					"remedy", "Give its ListFunc and WatchFunc the same resource, namespace and selectors.")
 			}
@@ -126,9 +131,9 @@ func (all *relays) relayFor(key relayKey, listed target, query url.Values, resum
 		return nil
 	}
 	// Audits would take the objects of other shards for lost events.
-	created := &relay{informer: all.newInformer(listed, query.Has("shardSelector")), owner: all, key: key}
+	created := &relay{informer: all.NewInformer(listed, query.Has("shardSelector")), owner: all, key: key}
 	created.mirror.informer = created.informer
-	created.informer.followMirror(&created.mirror, &created.mirror, created)
+	created.informer.FollowMirror(&created.mirror, &created.mirror, created)
 	if all.byKey == nil {
 		all.byKey = map[relayKey]*relay{}
 	}
@@ -143,13 +148,13 @@ func (r *relay) begin(resumes, continues bool) int {
 	if r.idle != nil {
 		r.idle.Stop()
 	}
-	wasDormant := r.informer.isDormant.Swap(false)
+	wasDormant := r.informer.IsDormant.Swap(false)
 	if resumes {
 		r.mirror.acceptList()
 	} else if r.awaitsReaction && !continues && !wasDormant {
 		const message = "client-go has listed again instead of watching, and its log has the reason"
-		r.informer.health.failUntilAccepted(failure{reason: reasonUndecodable, message: message}, time.Now())
-		r.informer.count(listFailures, labelDecodeError, purposeCache)
+		r.informer.Health.FailUntilAccepted(cachestate.Failure{Reason: cachestate.ReasonUndecodable, Message: message}, time.Now())
+		r.informer.Count(telemetry.ListFailures, cachestate.LabelDecodeError, healing.PurposeCache)
 	}
 	r.awaitsReaction = false
 	r.requests++
@@ -159,10 +164,10 @@ func (r *relay) begin(resumes, continues bool) int {
 // canResume is false if the mirror wouldn't stay like the store. Without a version, a watch starts with all objects
 // in any order, so we couldn't renew it.
 func (r *relay) canResume(version string) bool {
-	if r.mirror.HasSynced() && version != "" && version != anyVersion {
+	if r.mirror.HasSynced() && version != "" && version != apiserver.AnyVersion {
 		return true
 	}
-	r.informer.logger().Info("Cannot follow a watch that doesn't continue a known list",
+	r.informer.Logger().Info("Cannot follow a watch that doesn't continue a known list",
 		"remedy", "Let the informer's ListFunc and WatchFunc pass on the options that they get.")
 	return false
 }
@@ -171,13 +176,13 @@ func (r *relay) canResume(version string) bool {
 func (r *relay) abandonList() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.awaitsReaction && !r.informer.isDormant.Swap(true)
+	return r.awaitsReaction && !r.informer.IsDormant.Swap(true)
 }
 
 // end is for the end of a request. Unless another one follows within the limit, the reflector has stopped.
 func (r *relay) end(number int, limit time.Duration) {
 	r.after(number, limit, func() {
-		r.informer.isDormant.Store(true)
+		r.informer.IsDormant.Store(true)
 		go r.after(number, forgottenAfter, r.forget)
 	})
 }
@@ -200,7 +205,7 @@ func (r *relay) after(number int, delay time.Duration, do func()) {
 
 func (r *relay) forget() {
 	r.mirror.isForgotten.Store(true)
-	r.informer.poller.wake()
+	r.informer.Poller.Wake()
 	// relayFor takes both mutexes in the other order.
 	go func() {
 		all := r.owner

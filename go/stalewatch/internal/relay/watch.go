@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package relay
 
 import (
 	"bytes"
@@ -14,6 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/frames"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // WatchWithContext sends the reflector's own watch, or a renewal of it.
@@ -23,19 +27,19 @@ func (r *relay) WatchWithContext(ctx context.Context, options metav1.ListOptions
 	if err != nil {
 		return nil, err
 	}
-	if !ctx.Value(callKey{}).(*call).isRenewal {
+	if !ctx.Value(healing.CallKey{}).(*healing.Call).IsRenewal {
 		passed := *response
 		sent.answers <- answered{response: &passed}
 	}
 	reporter := apierrors.NewClientErrorReporter(http.StatusInternalServerError, http.MethodGet, "ClientWatchDecoding")
-	return watch.NewStreamWatcher(newFrameDecoder(response.Body, isProtobuf(response)), reporter), nil
+	return watch.NewStreamWatcher(frames.NewDecoder(response.Body, isProtobuf(response)), reporter), nil
 }
 
 func (r *relay) watch(sent *exchange, options metav1.ListOptions) (*http.Response, error) {
-	events, err := r.informer.source.openWatch(sent.start(), options)
-	if errors.Is(err, errNoWatchList) {
-		refusal := jsonResponse(sent.request, http.StatusBadRequest)
-		refusal.Body = io.NopCloser(bytes.NewReader(encodeStatus(&errNoWatchList.ErrStatus, false)))
+	events, err := r.informer.Source.OpenWatch(sent.start(), options)
+	if errors.Is(err, healing.ErrNoWatchList) {
+		refusal := apiserver.JSONResponse(sent.request, http.StatusBadRequest)
+		refusal.Body = io.NopCloser(bytes.NewReader(frames.EncodeStatus(&healing.ErrNoWatchList.ErrStatus, false)))
 		return r.fail(sent, answered{response: refusal})
 	}
 	if err != nil {
@@ -48,8 +52,8 @@ func (r *relay) watch(sent *exchange, options metav1.ListOptions) (*http.Respons
 		return r.fail(sent, found)
 	}
 	if body.isListing = options.SendInitialEvents != nil && *options.SendInitialEvents; body.isListing {
-		r.mirror.beginList()
-		r.mirror.addPage(versionList{objects: map[string]uint64{}})
+		r.mirror.BeginList()
+		r.mirror.addPage(apiserver.VersionList{Objects: map[string]uint64{}})
 	}
 	body.isProtobuf = isProtobuf(found.response)
 	found.response.Body, found.response.ContentLength = body, -1
@@ -87,9 +91,9 @@ func (b *watchBody) awaitHeaders(sent *exchange) answered {
 		return found
 	default:
 	}
-	response := jsonResponse(sent.request, http.StatusOK)
-	if first, isFrame := b.early.Object.(*frame); isFrame && first.isProtobuf {
-		response.Header.Set(contentType, runtime.ContentTypeProtobuf)
+	response := apiserver.JSONResponse(sent.request, http.StatusOK)
+	if first, isFrame := b.early.Object.(*frames.Frame); isFrame && first.IsProtobuf {
+		response.Header.Set(apiserver.ContentType, runtime.ContentTypeProtobuf)
 	}
 	return answered{response: response}
 }
@@ -101,11 +105,11 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 			b.current = <-b.events.ResultChan()
 		}
 		switch object := b.current.Object.(type) {
-		case *frame:
-			b.unread, object.bytes = object.bytes, nil
+		case *frames.Frame:
+			b.unread, object.Bytes = object.Bytes, nil
 		case *metav1.Status:
 			b.hasEnded.Store(true)
-			b.unread = bytes.NewBuffer(errorFrame(object, b.isProtobuf))
+			b.unread = bytes.NewBuffer(frames.ErrorFrame(object, b.isProtobuf))
 		default:
 			b.hasEnded.Store(true)
 			return 0, io.EOF
@@ -114,9 +118,9 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 	count := copy(buffer, b.unread.Next(len(buffer)))
 	if b.unread.Len() == 0 {
 		// The pool would keep a large object in memory while client-go decodes it.
-		if b.unread.Cap() <= readSize {
+		if b.unread.Cap() <= frames.ReadSize {
 			b.unread.Reset()
-			frameBuffers.Put(b.unread)
+			frames.Buffers.Put(b.unread)
 		}
 		b.unread = nil
 	}
@@ -125,7 +129,7 @@ func (b *watchBody) Read(buffer []byte) (int, error) {
 
 // accept is for when client-go reads on, which means that it has decoded the event and the reflector has taken it.
 func (b *watchBody) accept() {
-	object, isFrame := b.current.Object.(*frame)
+	object, isFrame := b.current.Object.(*frames.Frame)
 	if !isFrame {
 		return
 	}
@@ -141,7 +145,7 @@ func (b *watchBody) Close() error {
 		return nil
 	}
 	// A reflector that closes a working watch has most likely stopped.
-	limit := b.relay.informer.group.timing.settle
+	limit := b.relay.informer.Group.Timing.Settle
 	if b.hasEnded.Load() && b.lifetime.Err() == nil {
 		limit = dormantAfter
 	}

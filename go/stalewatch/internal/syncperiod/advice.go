@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package syncperiod
 
 import (
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // The TypeScript library exports the objects and their duration without "estimated", because it knows its resyncs.
@@ -26,16 +29,16 @@ var (
 )
 
 func init() {
-	addCollector(collectPeriods, syncPeriod)
-	addCollector(collectResyncs, estimatedObjects, estimatedReconciles, estimatedSeconds, recommendedSeconds)
+	telemetry.AddCollector(collectPeriods, telemetry.SyncPeriod)
+	telemetry.AddCollector(collectResyncs, estimatedObjects, estimatedReconciles, estimatedSeconds, recommendedSeconds)
 }
 
-// resyncEstimates maps the name of a controller to the *resyncEstimate of the last gate with that name.
+// resyncEstimates maps the name of a controller to the *Estimate of the last gate with that name.
 var resyncEstimates sync.Map
 
 // periodSetting identifies the controllers that share a period. A type with another period has a setting of its own.
 type periodSetting struct {
-	group   *group
+	group   *healing.Group
 	seconds float64
 }
 
@@ -58,19 +61,19 @@ func collectResyncs(out chan<- prometheus.Metric) {
 	workloads := map[string]workload{}
 	for key, estimate := range resyncEstimates.Range {
 		controller := key.(string)
-		measured, isKnown := estimate.(*resyncEstimate).workload(time.Now())
+		measured, isKnown := estimate.(*Estimate).Workload(time.Now())
 		if !isKnown {
 			continue
 		}
-		out <- gaugeValue(estimatedObjects, measured.Objects, controller)
-		out <- gaugeValue(estimatedReconciles, measured.reconciles, controller)
+		out <- telemetry.GaugeValue(estimatedObjects, measured.Objects, controller)
+		out <- telemetry.GaugeValue(estimatedReconciles, measured.reconciles, controller)
 		if measured.Objects > 0 {
-			out <- gaugeValue(estimatedSeconds, measured.ReconcileSeconds, controller)
+			out <- telemetry.GaugeValue(estimatedSeconds, measured.ReconcileSeconds, controller)
 		}
 		workloads[controller] = measured
 	}
 	for controller, period := range sharedPeriods(workloads) {
-		out <- gaugeValue(recommendedSeconds, period, controller)
+		out <- telemetry.GaugeValue(recommendedSeconds, period, controller)
 	}
 }
 
@@ -88,7 +91,7 @@ type workload struct {
 
 	// reconciles is the number per period, which exceeds Objects if the controller owns or watches other types.
 	reconciles   float64
-	group        *group
+	group        *healing.Group
 	dropsResyncs bool
 }
 
@@ -110,7 +113,7 @@ type dropCheck struct {
 
 // dropsResyncs reports whether free workers have had far fewer reconciles than resyncs bring, as happens with a
 // predicate. The caller holds the mutex.
-func (e *resyncEstimate) dropsResyncs(objects int, history, period float64) bool {
+func (e *Estimate) dropsResyncs(objects int, history, period float64) bool {
 	before := e.drops
 	seconds := history - before.history
 	if period == 0 || seconds < periodsUntilResync*period {
@@ -128,7 +131,7 @@ func (e *resyncEstimate) dropsResyncs(objects int, history, period float64) bool
 	return isDropping
 }
 
-func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
+func (e *Estimate) Workload(now time.Time) (workload, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	cost, isKnown := e.cost()
@@ -190,7 +193,7 @@ func (w workload) recommendedPeriod() float64 {
 		return today
 	}
 	if today == 0 {
-		today = defaultSyncPeriod.Seconds()
+		today = Default.Seconds()
 	}
 	for _, usual := range usualPeriods {
 		if usual >= max(shortest, today) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package syncperiod
 
 import (
 	"encoding/json"
@@ -8,6 +8,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 func TestControllersWithOneSettingGetOnePeriod(t *testing.T) {
@@ -15,7 +17,7 @@ func TestControllersWithOneSettingGetOnePeriod(t *testing.T) {
 		"heavy":   {Objects: 100, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60},
 		"light":   {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60},
 		"own":     {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 30},
-		"remote":  {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, group: &group{}},
+		"remote":  {Objects: 1, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, group: &healing.Group{}},
 		"dropped": {Objects: 900, ReconcileSeconds: 1, Workers: 1, SyncPeriodSeconds: 60, dropsResyncs: true},
 	})
 	expected := map[string]float64{"heavy": 600, "light": 600, "own": 30, "remote": 60}
@@ -25,7 +27,7 @@ func TestControllersWithOneSettingGetOnePeriod(t *testing.T) {
 }
 
 func TestResyncsAreDroppedOnlyIfFreeWorkersGetNone(t *testing.T) {
-	for name, estimate := range map[string]*resyncEstimate{
+	for name, estimate := range map[string]*Estimate{
 		"dropped":  {workers: 1, reconciles: 205},
 		"arriving": {workers: 1, reconciles: 400},
 		"busy":     {workers: 1, reconciles: 205, busy: time.Minute},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package syncperiod
 
 import (
 	"maps"
@@ -12,16 +12,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
+	"stalewatch.dev/go/stalewatch/internal/triggers"
 )
 
-// resyncEstimate predicts what a resync costs one controller, long before the first one comes. A resync reconciles
+// Estimate predicts what a resync costs one controller, long before the first one comes. A resync reconciles
 // each object again, so it takes about as long as the last reconciles of all objects together.
 //
 // A request does not name the type of its object, and a predicate may select only a few of the cached objects. So the
 // estimate remembers the requests that it has seen, for as long as a cache has an object of that name.
-type resyncEstimate struct {
+type Estimate struct {
 	mu    sync.Mutex
-	group *group
+	group *healing.Group
 	// last has the duration of the last reconcile of each object.
 	last durations
 	// kept is the size of last after deleted objects were last removed from it.
@@ -45,17 +48,17 @@ type resyncEstimate struct {
 // minKept spares a controller with few objects the search for deleted ones.
 const minKept = 1000
 
-// estimated is a running reconcile. The zero value is one without an estimate.
-type estimated struct {
+// Estimated is a running reconcile. The zero value is one without an estimate.
+type Estimated struct {
 	isCounted bool
 	// known is its entry in last. Without one, added is its name if a cache has the object.
 	known   *lastReconcile
 	added   types.NamespacedName
-	sources sources
+	Sources triggers.Sources
 }
 
-// begin is for the start of a reconcile. It takes the informers of the manager, and the name of the object.
-func (e *resyncEstimate) begin(of *group, controller string, name types.NamespacedName) estimated {
+// Begin is for the start of a reconcile. It takes the informers of the manager, and the name of the object.
+func (e *Estimate) Begin(of *healing.Group, controller string, name types.NamespacedName) Estimated {
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -68,7 +71,7 @@ func (e *resyncEstimate) begin(of *group, controller string, name types.Namespac
 	}
 	e.running++
 	e.workers = max(e.workers, e.running)
-	begun := estimated{isCounted: true, known: e.last[name]}
+	begun := Estimated{isCounted: true, known: e.last[name]}
 	if begun.known == nil {
 		for _, resource := range e.typesWith(name) {
 			e.votes[resource]++
@@ -78,7 +81,7 @@ func (e *resyncEstimate) begin(of *group, controller string, name types.Namespac
 	return begun
 }
 
-func (e *resyncEstimate) record(ended estimated, took time.Duration, err error) {
+func (e *Estimate) Record(ended Estimated, took time.Duration, err error) {
 	if !ended.isCounted {
 		return
 	}
@@ -91,9 +94,9 @@ func (e *resyncEstimate) record(ended estimated, took time.Duration, err error) 
 		e.failures++
 	}
 	if ended.known != nil {
-		*ended.known = lastReconcile{took, ended.known.sources | ended.sources}
+		*ended.known = lastReconcile{took, ended.known.sources | ended.Sources}
 	} else if ended.added.Name != "" {
-		e.last[ended.added] = &lastReconcile{took, ended.sources}
+		e.last[ended.added] = &lastReconcile{took, ended.Sources}
 	}
 	// Each scrape removes the deleted objects too, but a program may never be scraped.
 	if len(e.last) > 2*max(e.kept, minKept) {
@@ -111,10 +114,10 @@ type resyncCost struct {
 }
 
 // sweep forgets deleted objects, and updates the cost of the others. The caller holds the mutex.
-func (e *resyncEstimate) sweep() {
+func (e *Estimate) sweep() {
 	known := maps.Clone(e.last)
-	caches := slices.DeleteFunc(e.caches(), func(each *informer) bool {
-		return e.votes[each.scope.Load().GroupResource()] == 0
+	caches := slices.DeleteFunc(e.caches(), func(each *healing.Informer) bool {
+		return e.votes[each.Scope.Load().GroupResource()] == 0
 	})
 	// Reconciles need not wait for the stores.
 	e.mu.Unlock()
@@ -142,20 +145,20 @@ func (e *resyncEstimate) sweep() {
 
 type lastReconcile struct {
 	took    time.Duration
-	sources sources
+	sources triggers.Sources
 }
 
 type durations = map[types.NamespacedName]*lastReconcile
 
 // cachedAmong returns those of the known objects that the caches have, by type. It fails if a store is blocked.
-func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupResource]durations, isRead bool) {
+func cachedAmong(known durations, caches []*healing.Informer) (byType map[schema.GroupResource]durations, isRead bool) {
 	byType = map[schema.GroupResource]durations{}
 	for _, each := range caches {
-		keys, isRead := each.keys()
+		keys, isRead := each.Keys()
 		if !isRead {
 			return nil, false
 		}
-		resource := each.scope.Load().GroupResource()
+		resource := each.Scope.Load().GroupResource()
 		if byType[resource] == nil {
 			byType[resource] = durations{}
 		}
@@ -170,7 +173,7 @@ func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupRe
 }
 
 // cost returns false until a request has named a cached object. The caller holds the mutex.
-func (e *resyncEstimate) cost() (resyncCost, bool) {
+func (e *Estimate) cost() (resyncCost, bool) {
 	if len(e.votes) == 0 {
 		return resyncCost{}, false
 	}
@@ -186,10 +189,10 @@ func (e *resyncEstimate) cost() (resyncCost, bool) {
 	return slices.MinFunc(candidates, func(a, b resyncCost) int { return a.objects - b.objects }), e.costs != nil
 }
 
-func (e *resyncEstimate) caches() []*informer {
-	var found []*informer
-	for _, each := range allInformers.list() {
-		if each.group == e.group && each.scope.Load() != nil && !each.isDead() {
+func (e *Estimate) caches() []*healing.Informer {
+	var found []*healing.Informer
+	for _, each := range healing.AllInformers.List() {
+		if each.Group == e.group && each.Scope.Load() != nil && !each.IsDead() {
 			found = append(found, each)
 		}
 	}
@@ -197,13 +200,13 @@ func (e *resyncEstimate) caches() []*informer {
 }
 
 // typesWith returns each type of which a cache has an object with this name.
-func (e *resyncEstimate) typesWith(name types.NamespacedName) []schema.GroupResource {
+func (e *Estimate) typesWith(name types.NamespacedName) []schema.GroupResource {
 	var found []schema.GroupResource
 	key := toolscache.NamespacedNameAsObjectName(name).String()
 	for _, each := range e.caches() {
-		scope := each.scope.Load()
-		mayHave := scope.namespace == "" || scope.namespace == name.Namespace
-		if mayHave && !slices.Contains(found, scope.GroupResource()) && each.get(key) != nil {
+		scope := each.Scope.Load()
+		mayHave := scope.Namespace == "" || scope.Namespace == name.Namespace
+		if mayHave && !slices.Contains(found, scope.GroupResource()) && each.Get(key) != nil {
 			found = append(found, scope.GroupResource())
 		}
 	}

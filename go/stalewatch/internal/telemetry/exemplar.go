@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package telemetry
 
 import (
 	"time"
@@ -17,10 +17,10 @@ func exemplarOf(span trace.SpanContext) prometheus.Labels {
 	return prometheus.Labels{"trace_id": span.TraceID().String(), "span_id": span.SpanID().String()}
 }
 
-func countWithExemplar(counter prometheus.Counter, span trace.SpanContext) {
+func CountWithExemplar(counter prometheus.Counter, span trace.SpanContext) {
 	counter.(prometheus.ExemplarAdder).AddWithExemplar(1, exemplarOf(span))
 }
 
-func observeWithExemplar(histogram prometheus.Observer, took time.Duration, span trace.SpanContext) {
+func ObserveWithExemplar(histogram prometheus.Observer, took time.Duration, span trace.SpanContext) {
 	histogram.(prometheus.ExemplarObserver).ObserveWithExemplar(took.Seconds(), exemplarOf(span))
 }

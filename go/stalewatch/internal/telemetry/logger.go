@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package telemetry
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// loggerFrom falls back to klog, because a client-go program rarely puts a logger into its contexts.
-func loggerFrom(ctx context.Context) logr.Logger {
+// LoggerFrom falls back to klog, because a client-go program rarely puts a logger into its contexts.
+func LoggerFrom(ctx context.Context) logr.Logger {
 	if logger, err := logr.FromContext(ctx); err == nil {
 		return logger
 	}

@@ -1,32 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package telemetry
 
-import "go.opentelemetry.io/otel/trace"
+import (
+	"go.opentelemetry.io/otel/trace"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+)
 
 // The values of stalewatch.link.reason.
 const (
-	linkRequeue = "requeue"
-	linkRetry   = "retry"
-	linkSkip    = "skip"
+	LinkRequeue = "requeue"
+	LinkRetry   = "retry"
+	LinkSkip    = "skip"
 )
 
-// predecessor is a traced reconcile that was skipped, has failed or has asked for a requeue.
-type predecessor struct {
-	span   trace.SpanContext
-	reason string
-	// endedAt is, for a skip, when the caches caught up, and 0 until then.
-	endedAt moment
+// Predecessor is a traced reconcile that was skipped, has failed or has asked for a requeue.
+type Predecessor struct {
+	Span   trace.SpanContext
+	Reason string
+	// EndedAt is, for a skip, when the caches caught up, and 0 until then.
+	EndedAt clock.Moment
 }
 
-// newPredecessor returns nil without a tracer provider.
-func newPredecessor(span trace.Span, reason string, endedAt moment) *predecessor {
+// NewPredecessor returns nil without a tracer provider.
+func NewPredecessor(span trace.Span, reason string, endedAt clock.Moment) *Predecessor {
 	if ids := span.SpanContext(); ids.IsValid() {
-		return &predecessor{span: ids, reason: reason, endedAt: endedAt}
+		return &Predecessor{Span: ids, Reason: reason, EndedAt: endedAt}
 	}
 	return nil
 }
 
-func (p *predecessor) is(reason string) bool {
-	return p != nil && p.reason == reason
+func (p *Predecessor) Is(reason string) bool {
+	return p != nil && p.Reason == reason
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package telemetry
 
-// release is the version of Stalewatch that this module belongs to.
-const release = "0.10.0"
+// Version is the version of Stalewatch that this module belongs to.
+const Version = "0.10.0"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package telemetry
 
 import (
 	"errors"
@@ -18,33 +18,35 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"go.opentelemetry.io/otel/trace/noop"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
 )
 
-// tracer follows the first provider that the application passes to otel.SetTracerProvider.
-var tracer = otel.Tracer("stalewatch")
+// Tracer follows the first provider that the application passes to otel.SetTracerProvider.
+var Tracer = otel.Tracer("stalewatch")
 
-const waitReason = attribute.Key("stalewatch.wait.reason")
+const WaitReason = attribute.Key("stalewatch.wait.reason")
 
 var (
 	firstProviderType = reflect.TypeOf(otel.GetTracerProvider())
-	// hasRecorded shows a provider that was set even before this package was initialized.
-	hasRecorded atomic.Bool
+	// HasRecorded shows a provider that was set even before this package was initialized.
+	HasRecorded atomic.Bool
 )
 
-func hasTracerProvider() bool {
-	return hasRecorded.Load() || reflect.TypeOf(otel.GetTracerProvider()) != firstProviderType
+func HasTracerProvider() bool {
+	return HasRecorded.Load() || reflect.TypeOf(otel.GetTracerProvider()) != firstProviderType
 }
 
-// identityOf returns what a reconcile and its waits share. Jaeger matches the tags and the duration of a single span.
-func identityOf(controller string, request any) []attribute.KeyValue {
+// IdentityOf returns what a reconcile and its waits share. Jaeger matches the tags and the duration of a single span.
+func IdentityOf(controller string, request any) []attribute.KeyValue {
 	identity := []attribute.KeyValue{attribute.String("stalewatch.controller", controller)}
-	if text, ok := textOf(request); ok {
+	if text, ok := TextOf(request); ok {
 		return append(identity, attribute.String("stalewatch.key", strings.TrimPrefix(text, "/")))
 	}
 	return identity
 }
 
-func textOf(request any) (string, bool) {
+func TextOf(request any) (string, bool) {
 	if printable, ok := request.(fmt.Stringer); ok {
 		return printable.String(), true
 	}
@@ -52,7 +54,7 @@ func textOf(request any) (string, bool) {
 	return text, ok
 }
 
-func setObject(span trace.Span, namespace, name string) {
+func SetObject(span trace.Span, namespace, name string) {
 	if namespace != "" {
 		span.SetAttributes(attribute.String("k8s.namespace.name", namespace))
 	}
@@ -61,8 +63,8 @@ func setObject(span trace.Span, namespace, name string) {
 	}
 }
 
-func errorType(err error) string {
-	if err == errPanic {
+func ErrorType(err error) string {
+	if err == ErrPanic {
 		return "panic"
 	}
 	if reason := apierrors.ReasonForError(err); reason != "" {
@@ -71,23 +73,23 @@ func errorType(err error) string {
 	return fmt.Sprintf("%T", err)
 }
 
-func setError(span trace.Span, kind string) {
+func SetError(span trace.Span, kind string) {
 	span.SetAttributes(attribute.String("error.type", kind))
 	span.SetStatus(codes.Error, kind)
 }
 
-var noSpan trace.Span = noop.Span{}
+var NoSpan trace.Span = noop.Span{}
 
-// startRequestSpan is for the requests of a reconcile, and does nothing unless that is recorded.
-func startRequestSpan(request *http.Request, target target) trace.Span {
+// StartRequestSpan is for the requests of a reconcile, and does nothing unless that is recorded.
+func StartRequestSpan(request *http.Request, target apiserver.Target) trace.Span {
 	ctx := request.Context()
 	if !trace.SpanFromContext(ctx).IsRecording() {
-		return noSpan
+		return NoSpan
 	}
-	name := strings.TrimSuffix(verbOf(request.Method, target)+" "+target.Resource+"/"+target.subresource, "/")
-	_, span := tracer.Start(ctx, name, trace.WithSpanKind(trace.SpanKindClient), httpAttributes(request))
-	span.SetAttributes(attribute.String("stalewatch.resource", resourceName(target.GroupVersionResource)))
-	setObject(span, target.namespace, target.name)
+	name := strings.TrimSuffix(verbOf(request.Method, target)+" "+target.Resource+"/"+target.Subresource, "/")
+	_, span := Tracer.Start(ctx, name, trace.WithSpanKind(trace.SpanKindClient), httpAttributes(request))
+	span.SetAttributes(attribute.String("stalewatch.resource", apiserver.ResourceName(target.GroupVersionResource)))
+	SetObject(span, target.Namespace, target.Name)
 	return span
 }
 
@@ -109,31 +111,31 @@ func httpAttributes(request *http.Request) trace.SpanStartOption {
 
 var defaultPorts = map[string]int{"http": 80, "https": 443}
 
-func endRequestSpan(span trace.Span, response *http.Response, err error) {
+func EndRequestSpan(span trace.Span, response *http.Response, err error) {
 	if response != nil && span.IsRecording() {
 		span.SetAttributes(attribute.Int("http.response.status_code", response.StatusCode))
 	}
 	if err != nil {
-		setError(span, errorType(err))
+		SetError(span, ErrorType(err))
 	} else if response.StatusCode >= http.StatusBadRequest {
-		setError(span, strconv.Itoa(response.StatusCode))
+		SetError(span, strconv.Itoa(response.StatusCode))
 	}
 	span.End()
 }
 
-func verbOf(method string, target target) string {
+func verbOf(method string, target apiserver.Target) string {
 	switch {
 	case method == http.MethodPost:
 		return "create"
 	case method == http.MethodPut:
 		return "update"
-	case method == http.MethodGet && target.name == "":
+	case method == http.MethodGet && target.Name == "":
 		return "list"
-	case method == http.MethodDelete && target.name == "":
+	case method == http.MethodDelete && target.Name == "":
 		return "deletecollection"
 	default:
 		return strings.ToLower(method)
 	}
 }
 
-var errPanic = errors.New("the reconcile has panicked")
+var ErrPanic = errors.New("the reconcile has panicked")

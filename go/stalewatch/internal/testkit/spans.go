@@ -1,4 +1,4 @@
-package stalewatch
+package testkit
 
 import (
 	"context"
@@ -11,28 +11,28 @@ import (
 	"go.opentelemetry.io/otel/trace/noop"
 )
 
-// spans is the provider of a test that passes it to otel.SetTracerProvider.
-var spans = &spanRecorder{}
+// Spans is the provider of a test that passes it to otel.SetTracerProvider.
+var Spans = &spanRecorder{}
 
 // spanRecorder spares the module a dependency on the SDK.
 type spanRecorder struct {
 	noop.TracerProvider
-	mu      sync.Mutex
-	started []*recordedSpan
+	Mu      sync.Mutex
+	Started []*RecordedSpan
 }
 
 type recordingTracer struct{ noop.Tracer }
 
-type recordedSpan struct {
+type RecordedSpan struct {
 	noop.Span
-	context     trace.SpanContext
-	name        string
-	root        *recordedSpan
-	links       []trace.Link
-	attributes  []attribute.KeyValue
-	hasEnded    bool
-	startConfig trace.SpanConfig
-	endConfig   trace.SpanConfig
+	Context     trace.SpanContext
+	Name        string
+	Root        *RecordedSpan
+	Links       []trace.Link
+	Attributes  []attribute.KeyValue
+	HasEnded    bool
+	StartConfig trace.SpanConfig
+	EndConfig   trace.SpanConfig
 }
 
 func (*spanRecorder) Tracer(string, ...trace.TracerOption) trace.Tracer {
@@ -40,50 +40,50 @@ func (*spanRecorder) Tracer(string, ...trace.TracerOption) trace.Tracer {
 }
 
 func (recordingTracer) Start(ctx context.Context, name string, options ...trace.SpanStartOption) (context.Context, trace.Span) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
+	Spans.Mu.Lock()
+	defer Spans.Mu.Unlock()
 	config := trace.NewSpanStartConfig(options...)
 	ids := trace.SpanContextConfig{TraceID: trace.TraceID{1}, TraceFlags: trace.FlagsSampled}
-	binary.BigEndian.PutUint64(ids.SpanID[:], uint64(len(spans.started)+1))
-	span := &recordedSpan{context: trace.NewSpanContext(ids), name: name, links: config.Links(), startConfig: config}
-	span.root = span
-	if parent, ok := trace.SpanFromContext(ctx).(*recordedSpan); ok && !config.NewRoot() {
-		span.root = parent.root
+	binary.BigEndian.PutUint64(ids.SpanID[:], uint64(len(Spans.Started)+1))
+	span := &RecordedSpan{Context: trace.NewSpanContext(ids), Name: name, Links: config.Links(), StartConfig: config}
+	span.Root = span
+	if parent, ok := trace.SpanFromContext(ctx).(*RecordedSpan); ok && !config.NewRoot() {
+		span.Root = parent.Root
 	}
-	spans.started = append(spans.started, span)
+	Spans.Started = append(Spans.Started, span)
 	return trace.ContextWithSpan(ctx, span), span
 }
 
-func (s *recordedSpan) IsRecording() bool { return true }
+func (s *RecordedSpan) IsRecording() bool { return true }
 
-func (s *recordedSpan) SpanContext() trace.SpanContext { return s.context }
+func (s *RecordedSpan) SpanContext() trace.SpanContext { return s.Context }
 
-func (s *recordedSpan) SetAttributes(added ...attribute.KeyValue) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	s.attributes = append(s.attributes, added...)
+func (s *RecordedSpan) SetAttributes(added ...attribute.KeyValue) {
+	Spans.Mu.Lock()
+	defer Spans.Mu.Unlock()
+	s.Attributes = append(s.Attributes, added...)
 }
 
-func (s *recordedSpan) End(options ...trace.SpanEndOption) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	s.hasEnded = true
-	s.endConfig = trace.NewSpanEndConfig(options...)
+func (s *RecordedSpan) End(options ...trace.SpanEndOption) {
+	Spans.Mu.Lock()
+	defer Spans.Mu.Unlock()
+	s.HasEnded = true
+	s.EndConfig = trace.NewSpanEndConfig(options...)
 }
 
-func spansOf(controller string) (found []recordedSpan) {
-	spans.mu.Lock()
-	defer spans.mu.Unlock()
-	for _, span := range spans.started {
-		if span.root.name == controller+" reconcile" {
+func SpansOf(controller string) (found []RecordedSpan) {
+	Spans.Mu.Lock()
+	defer Spans.Mu.Unlock()
+	for _, span := range Spans.Started {
+		if span.Root.Name == controller+" reconcile" {
 			found = append(found, *span)
 		}
 	}
 	return found
 }
 
-func (s *recordedSpan) value(key string) string {
-	for _, each := range slices.Concat(s.attributes, s.startConfig.Attributes()) {
+func (s *RecordedSpan) Value(key string) string {
+	for _, each := range slices.Concat(s.Attributes, s.StartConfig.Attributes()) {
 		if string(each.Key) == key {
 			return each.Value.Emit()
 		}

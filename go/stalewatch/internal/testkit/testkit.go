@@ -1,4 +1,4 @@
-package stalewatch
+package testkit
 
 import (
 	"encoding/json"
@@ -21,34 +21,34 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// tester adds a log and some assertions to a test.
-type tester struct {
+// Tester adds a log and some assertions to a test.
+type Tester struct {
 	*testing.T
-	logMu sync.Mutex
-	log   []string
+	LogMu sync.Mutex
+	Log   []string
 }
 
-// patience only catches hangs.
-const patience = time.Minute
+// Patience only catches hangs.
+const Patience = time.Minute
 
-type roundTripper func(*http.Request) (*http.Response, error)
+type RoundTripper func(*http.Request) (*http.Response, error)
 
-func (send roundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
+func (send RoundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
 	return send(request)
 }
 
-func receive[value any](t *testing.T, from <-chan value) value {
+func Receive[value any](t *testing.T, from <-chan value) value {
 	t.Helper()
 	select {
 	case received := <-from:
 		return received
-	case <-time.After(patience):
+	case <-time.After(Patience):
 		t.Fatal("nothing has happened")
 		panic("unreachable")
 	}
 }
 
-func configMap(name string, labels ...string) *corev1.ConfigMap {
+func ConfigMap(name string, labels ...string) *corev1.ConfigMap {
 	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}}
 	for _, label := range labels {
 		object.Labels[label] = "yes"
@@ -56,50 +56,50 @@ func configMap(name string, labels ...string) *corev1.ConfigMap {
 	return object
 }
 
-func (o *tester) logger() logr.Logger {
+func (o *Tester) Logger() logr.Logger {
 	return funcr.New(o.addToLog, funcr.Options{})
 }
 
-func (o *tester) addToLog(_, line string) {
-	o.logMu.Lock()
-	defer o.logMu.Unlock()
-	o.log = append(o.log, line)
+func (o *Tester) addToLog(_, line string) {
+	o.LogMu.Lock()
+	defer o.LogMu.Unlock()
+	o.Log = append(o.Log, line)
 }
 
-func (o *tester) hasLogged(text string) bool {
-	o.logMu.Lock()
-	defer o.logMu.Unlock()
-	return slices.ContainsFunc(o.log, func(line string) bool { return strings.Contains(line, text) })
+func (o *Tester) HasLogged(text string) bool {
+	o.LogMu.Lock()
+	defer o.LogMu.Unlock()
+	return slices.ContainsFunc(o.Log, func(line string) bool { return strings.Contains(line, text) })
 }
 
-func (o *tester) expectLog(text string) {
+func (o *Tester) ExpectLog(text string) {
 	o.Helper()
-	if !o.hasLogged(text) {
-		o.logMu.Lock()
-		defer o.logMu.Unlock()
-		o.Fatalf("the log lacks %q: %q", text, o.log)
+	if !o.HasLogged(text) {
+		o.LogMu.Lock()
+		defer o.LogMu.Unlock()
+		o.Fatalf("the log lacks %q: %q", text, o.Log)
 	}
 }
 
-func (o *tester) must(err error) {
+func (o *Tester) Must(err error) {
 	o.Helper()
 	if err != nil {
 		o.Fatal(err)
 	}
 }
 
-func (o *tester) eventually(what string, isTrue func() bool) {
+func (o *Tester) Eventually(what string, isTrue func() bool) {
 	o.Helper()
-	for deadline := time.Now().Add(patience); !isTrue(); time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(Patience); !isTrue(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			o.Fatal("still not true: ", what)
 		}
 	}
 }
 
-// sumIn sums the series that have all these values of labels. A histogram gives its count,
+// SumIn sums the series that have all these values of labels. A histogram gives its count,
 // and no series gives -1.
-func sumIn(t *testing.T, registry prometheus.Gatherer, name string, values ...string) float64 {
+func SumIn(t *testing.T, registry prometheus.Gatherer, name string, values ...string) float64 {
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -120,18 +120,18 @@ func sumIn(t *testing.T, registry prometheus.Gatherer, name string, values ...st
 	return sum
 }
 
-func withVersion(name, version string, labels ...string) *corev1.ConfigMap {
-	object := configMap(name, labels...)
+func WithVersion(name, version string, labels ...string) *corev1.ConfigMap {
+	object := ConfigMap(name, labels...)
 	object.ResourceVersion = version
 	return object
 }
 
-func statusError(code int32, message string) error {
+func StatusError(code int32, message string) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Code: code, Message: message}}
 }
 
-// readTable is for a test in an internal package.
-func readTable[row any](t *testing.T, name string) []row {
+// ReadTable is for a test in an internal package.
+func ReadTable[row any](t *testing.T, name string) []row {
 	t.Helper()
 	var rows []row
 	text, err := os.ReadFile("../../testdata/" + name)
@@ -141,9 +141,9 @@ func readTable[row any](t *testing.T, name string) []row {
 	return rows
 }
 
-// fieldAt returns an unexported field by its dotted path. With it, a test of a whole manager can backdate a failure or
+// FieldAt returns an unexported field by its dotted path. With it, a test of a whole manager can backdate a failure or
 // count what remains, and no package has to export its state.
-func fieldAt(of any, path string) reflect.Value {
+func FieldAt(of any, path string) reflect.Value {
 	value := reflect.ValueOf(of)
 	for name := range strings.SplitSeq(path, ".") {
 		if value = reflect.Indirect(value).FieldByName(name); !value.IsValid() {
@@ -153,14 +153,14 @@ func fieldAt(of any, path string) reflect.Value {
 	return reflect.NewAt(value.Type(), value.Addr().UnsafePointer()).Elem()
 }
 
-// pointerAt is like fieldAt, for a field of a known type.
-func pointerAt[value any](of any, path string) *value {
-	return fieldAt(of, path).Addr().Interface().(*value)
+// PointerAt is like fieldAt, for a field of a known type.
+func PointerAt[value any](of any, path string) *value {
+	return FieldAt(of, path).Addr().Interface().(*value)
 }
 
-// lockOf locks the field mu, and returns the function that unlocks it.
-func lockOf(of any) (unlock func()) {
-	mu := pointerAt[sync.Mutex](of, "mu")
+// LockOf locks the field mu, and returns the function that unlocks it.
+func LockOf(of any) (unlock func()) {
+	mu := PointerAt[sync.Mutex](of, "mu")
 	mu.Lock()
 	return mu.Unlock
 }

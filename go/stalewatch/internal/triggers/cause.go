@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"slices"
@@ -8,59 +8,62 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
-// cause is why a reconcile runs. Of several, the first in this order counts.
-type cause int
+// Cause is why a reconcile runs. Of several, the first in this order counts.
+type Cause int
 
 const (
-	causeChange cause = iota
+	causeChange Cause = iota
 	causeFirstList
-	causeRetry
-	causeRequeue
+	CauseRetry
+	CauseRequeue
 	causeResync
-	causeCount
+	CauseCount
 )
 
-var causeNames = [causeCount]string{"change", "first_list", "retry", "requeue", "resync"}
+var causeNames = [CauseCount]string{"change", "first_list", "retry", "requeue", "resync"}
 
-// trigger is the cause of one reconcile, and the time at which it made the request due.
-type trigger struct {
-	cause cause
-	due   moment
-	// interval is set for causeRequeue.
-	interval *intervalSeries
-	// event is set for a causeChange that a watch event explains.
-	event blamedEvent
+// Trigger is the cause of one reconcile, and the time at which it made the request due.
+type Trigger struct {
+	cause Cause
+	due   clock.Moment
+	// interval is set for CauseRequeue.
+	interval *IntervalSeries
+	// Event is set for a causeChange that a watch event explains.
+	Event blamedEvent
 }
 
 // adds is what a queue has received for one request since a worker last took it.
 type adds struct {
-	due [causeCount]moment
+	due [CauseCount]clock.Moment
 	// last gets its cause only with the next add or the reconcile, because an informer may call the controller's handler
 	// before that of this package.
-	last      moment
+	last      clock.Moment
 	isLastLow bool
 	blamed    blamedEvent
-	sources   sources
+	sources   Sources
 	// events is nil without a tracer provider.
-	events *confirmedEvents
+	events *ConfirmedEvents
 }
 
-// causes finds the trigger of each reconcile of one controller.
-type causes[request comparable] struct {
+// Causes finds the trigger of each reconcile of one controller.
+type Causes[request comparable] struct {
 	// A queue may hold its own lock while it waits for this one.
 	mu            sync.Mutex
 	hasPriorities bool
 	replays       *replays
 	firstList     *replay
 	// events is nil unless the gate knows its cluster.
-	events *eventLog
+	events *Log
 	// nameOf returns false for a request that names no object.
 	nameOf  func(request) (types.NamespacedName, bool)
 	pending pendingEvents
-	origins origins
-	loops   writeLoops[request]
+	Origins Origins
+	Loops   writeLoops[request]
 	// watched has the types that have enqueued a request, in the order of their bits in sources.
 	watched []schema.GroupResource
 	// Both maps are nil without the queue of Gate.Options.
@@ -68,14 +71,14 @@ type causes[request comparable] struct {
 	taken  map[request]adds
 }
 
-// start is for the creation of the queue. of may be nil.
-func (c *causes[request]) start(of *eventLog, hasPriorities bool) {
+// Start is for the creation of the queue. of may be nil.
+func (c *Causes[request]) Start(of *Log, hasPriorities bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hasPriorities = hasPriorities
 	c.replays = &replays{}
 	if of != nil {
-		c.replays = &of.replays
+		c.replays = &of.Replays
 		c.events = of
 		of.pending.Store(&c.pending, true)
 	}
@@ -84,26 +87,26 @@ func (c *causes[request]) start(of *eventLog, hasPriorities bool) {
 	c.taken = map[request]adds{}
 }
 
-// init must be called before any other method.
-func (c *causes[request]) init(controller string, nameOf func(request) (types.NamespacedName, bool)) {
+// Init must be called before any other method.
+func (c *Causes[request]) Init(controller string, nameOf func(request) (types.NamespacedName, bool)) {
 	c.nameOf = nameOf
-	c.origins.controller = controller
-	c.loops.gauge = writeLoopObjects.WithLabelValues(controller)
+	c.Origins.controller = controller
+	c.Loops.gauge = telemetry.WriteLoopObjects.WithLabelValues(controller)
 }
 
-// endFirstList is for the start of the workers.
-func (c *causes[request]) endFirstList() {
-	c.replays.endFirstList(c.firstList, currentMoment())
+// EndFirstList is for the start of the workers.
+func (c *Causes[request]) EndFirstList() {
+	c.replays.endFirstList(c.firstList, clock.Now())
 }
 
-func (c *causes[request]) stop() {
+func (c *Causes[request]) Stop() {
 	if c.events != nil {
 		c.events.pending.Delete(&c.pending)
 	}
 }
 
-// add notes an add without a delay. isLow is for the priority that handlers give to an unchanged object.
-func (c *causes[request]) add(req request, isLow bool, now moment) {
+// Add notes an add without a delay. isLow is for the priority that handlers give to an unchanged object.
+func (c *Causes[request]) Add(req request, isLow bool, now clock.Moment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	noted := c.settle(req, c.queued[req])
@@ -111,18 +114,18 @@ func (c *causes[request]) add(req request, isLow bool, now moment) {
 	noted.isLastLow = isLow
 	named, isNamed := c.nameOf(req)
 	if c.events != nil {
-		delivered, isFound, isCertain := c.events.deliveries.find(named)
+		delivered, isFound, isCertain := c.events.Deliveries.find(named)
 		if isCertain && delivered.scope != nil && (delivered.isListed || !noted.isLastLow) {
 			noted.sources |= c.sourceOf(delivered.scope.GroupResource())
 		}
 		if isFound && !delivered.isListed && !noted.isLastLow {
-			noted.blamed = c.origins.blame(noted.blamed, delivered, named)
-			c.loops.enqueued(req, delivered.object)
+			noted.blamed = c.Origins.blame(noted.blamed, delivered, named)
+			c.Loops.enqueued(req, delivered.object)
 		}
 	}
-	if isNamed && c.events != nil && hasTracerProvider() {
+	if isNamed && c.events != nil && telemetry.HasTracerProvider() {
 		if noted.events == nil {
-			noted.events = &confirmedEvents{}
+			noted.events = &ConfirmedEvents{}
 		}
 		if !noted.isLastLow {
 			c.pending.confirm(named, now, noted.events)
@@ -131,11 +134,11 @@ func (c *causes[request]) add(req request, isLow bool, now moment) {
 	c.queued[req] = noted
 }
 
-// sources is a set of the types whose events have enqueued a request. Each enqueues it again when it resyncs.
-type sources uint64
+// Sources is a set of the types whose events have enqueued a request. Each enqueues it again when it resyncs.
+type Sources uint64
 
 // sourceOf returns the empty set from the 65th type on. The caller holds the mutex.
-func (c *causes[request]) sourceOf(resource schema.GroupResource) sources {
+func (c *Causes[request]) sourceOf(resource schema.GroupResource) Sources {
 	at := slices.Index(c.watched, resource)
 	if at < 0 {
 		at = len(c.watched)
@@ -144,24 +147,24 @@ func (c *causes[request]) sourceOf(resource schema.GroupResource) sources {
 	return 1 << at
 }
 
-func (c *causes[request]) sourcesOf(req request) sources {
+func (c *Causes[request]) SourcesOf(req request) Sources {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.taken[req].sources
 }
 
-func (c *causes[request]) addRetry(req request, due moment) {
+func (c *Causes[request]) AddRetry(req request, due clock.Moment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.queued != nil {
 		noted := c.queued[req]
-		noted.due[causeRetry] = due
+		noted.due[CauseRetry] = due
 		c.queued[req] = noted
 	}
 }
 
-// take hands the adds to a worker. Later ones belong to the next reconcile.
-func (c *causes[request]) take(req request) {
+// Take hands the adds to a worker. Later ones belong to the next reconcile.
+func (c *Causes[request]) Take(req request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if noted, ok := c.queued[req]; ok {
@@ -174,14 +177,14 @@ func (c *causes[request]) take(req request) {
 	}
 }
 
-func (c *causes[request]) done(req request) {
+func (c *Causes[request]) Done(req request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.taken, req)
 }
 
 // settle gives the last add its cause. The caller holds the mutex.
-func (c *causes[request]) settle(req request, noted adds) adds {
+func (c *Causes[request]) settle(req request, noted adds) adds {
 	if noted.last == 0 {
 		return noted
 	}
@@ -198,9 +201,9 @@ func (c *causes[request]) settle(req request, noted adds) adds {
 	// Timing alone is enough for metrics. A trace also needs the priority that handlers give to an unchanged object.
 	if noted.events != nil && noted.isLastLow {
 		if found == causeFirstList {
-			noted.events.addChange("add")
+			noted.events.AddChange("add")
 		} else if c.replays.isResynced(named.Name, noted.last) {
-			noted.events.addChange("resync")
+			noted.events.AddChange("resync")
 		}
 	}
 	if noted.due[found] == 0 {
@@ -210,8 +213,8 @@ func (c *causes[request]) settle(req request, noted adds) adds {
 	return noted
 }
 
-// peek returns a copy of what has made a request due. A skip takes nothing, so its adds are still queued.
-func (c *causes[request]) peek(req request) ([causeCount]moment, confirmedEvents) {
+// Peek returns a copy of what has made a request due. A skip takes nothing, so its adds are still queued.
+func (c *Causes[request]) Peek(req request) ([CauseCount]clock.Moment, ConfirmedEvents) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	noted, isTaken := c.taken[req]
@@ -220,44 +223,44 @@ func (c *causes[request]) peek(req request) ([causeCount]moment, confirmedEvents
 	}
 	noted = c.settle(req, noted)
 	if noted.events == nil {
-		return noted.due, confirmedEvents{}
+		return noted.due, ConfirmedEvents{}
 	}
 	events := *noted.events
-	events.changes = slices.Clone(events.changes)
+	events.Changes = slices.Clone(events.Changes)
 	return noted.due, events
 }
 
-// triggerOf is for the start of a reconcile. asked is the requeue of the previous one, or nil, and hasFailed says that
-// it needs a retry. triggerOf also returns the timer that remains in the queue: unlike the priority queue, the plain
+// TriggerOf is for the start of a reconcile. asked is the requeue of the previous one, or nil, and hasFailed says that
+// it needs a retry. TriggerOf also returns the timer that remains in the queue: unlike the priority queue, the plain
 // one keeps its earliest timer when an event comes first.
-func (c *causes[request]) triggerOf(req request, asked *requeue, hasFailed bool, now moment) (trigger, timer) {
+func (c *Causes[request]) TriggerOf(req request, asked *Requeue, hasFailed bool, now clock.Moment) (Trigger, Timer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	noted := c.settle(req, c.taken[req])
 	due := noted.due
-	var first, remaining timer
+	var first, remaining Timer
 	if asked != nil {
-		first = asked.first
-		due[causeRequeue] = first.due
+		first = asked.First
+		due[CauseRequeue] = first.Due
 	}
-	if first.due > now && c.queued != nil && !c.hasPriorities {
+	if first.Due > now && c.queued != nil && !c.hasPriorities {
 		remaining = first
 	}
 	for each, at := range due {
 		if at == 0 || at > now {
 			continue
 		}
-		found := trigger{cause: cause(each), due: at}
-		if found.cause == causeRequeue {
-			found.interval = first.interval
+		found := Trigger{cause: Cause(each), due: at}
+		if found.cause == CauseRequeue {
+			found.interval = first.Interval
 		} else if found.cause == causeChange {
-			found.event = noted.blamed
+			found.Event = noted.blamed
 		}
 		return found, remaining
 	}
 	// A custom queue may have a rate limiter of its own.
 	if hasFailed && c.queued != nil {
-		return trigger{cause: causeRetry, due: now}, remaining
+		return Trigger{cause: CauseRetry, due: now}, remaining
 	}
-	return trigger{cause: causeChange, due: now}, remaining
+	return Trigger{cause: causeChange, due: now}, remaining
 }

@@ -1,10 +1,12 @@
-package stalewatch
+package triggers
 
 import (
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
 )
 
 func TestTheCauseOfAnAdd(t *testing.T) {
@@ -14,59 +16,59 @@ func TestTheCauseOfAnAdd(t *testing.T) {
 		hasPriorities bool
 		isLow         bool
 		changedOwner  string
-		adds          []moment
-		expected      trigger
+		adds          []clock.Moment
+		expected      Trigger
 	}{
-		"before the workers": {adds: []moment{1, resync}, expected: trigger{cause: causeFirstList, due: 1}},
-		"in a resync":        {adds: []moment{resync}, expected: trigger{cause: causeResync, due: resync}},
-		"after a resync":     {adds: []moment{resync, later, later + 1}, expected: trigger{due: later}},
-		"own child":          {changedOwner: "owner", adds: []moment{resync}, expected: trigger{due: resync}},
-		"normal priority":    {hasPriorities: true, adds: []moment{resync}, expected: trigger{due: resync}},
+		"before the workers": {adds: []clock.Moment{1, resync}, expected: Trigger{cause: causeFirstList, due: 1}},
+		"in a resync":        {adds: []clock.Moment{resync}, expected: Trigger{cause: causeResync, due: resync}},
+		"after a resync":     {adds: []clock.Moment{resync, later, later + 1}, expected: Trigger{due: later}},
+		"own child":          {changedOwner: "owner", adds: []clock.Moment{resync}, expected: Trigger{due: resync}},
+		"normal priority":    {hasPriorities: true, adds: []clock.Moment{resync}, expected: Trigger{due: resync}},
 		"low priority": {
-			hasPriorities: true, isLow: true, adds: []moment{resync},
-			expected: trigger{cause: causeResync, due: resync},
+			hasPriorities: true, isLow: true, adds: []clock.Moment{resync},
+			expected: Trigger{cause: causeResync, due: resync},
 		},
 	} {
 		c := newCauses("test")
-		c.start(nil, each.hasPriorities)
+		c.Start(nil, each.hasPriorities)
 		c.replays.endFirstList(c.firstList, time.Second)
-		c.replays.noteResync(resync)
-		c.replays.noteChange(&metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{{Name: each.changedOwner}}}, resync)
+		c.replays.NoteResync(resync)
+		c.replays.NoteChange(&metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{{Name: each.changedOwner}}}, resync)
 		for _, at := range each.adds {
-			c.add(ownerRequest, each.isLow, at)
+			c.Add(ownerRequest, each.isLow, at)
 		}
-		c.take(ownerRequest)
-		if actual, _ := c.triggerOf(ownerRequest, nil, false, time.Hour); actual != each.expected {
+		c.Take(ownerRequest)
+		if actual, _ := c.TriggerOf(ownerRequest, nil, false, time.Hour); actual != each.expected {
 			t.Errorf("%s: %+v", name, actual)
 		}
-		if c.done(ownerRequest); len(c.queued)+len(c.taken) > 0 {
+		if c.Done(ownerRequest); len(c.queued)+len(c.taken) > 0 {
 			t.Errorf("%s: the request is kept", name)
 		}
 	}
 }
 
 func TestOnlyThePlainQueueKeepsASupersededTimer(t *testing.T) {
-	for hasPriorities, expected := range map[bool]cause{false: causeRequeue, true: causeChange} {
-		c, asked := newCauses("timers"), &intervals{controller: "timers"}
-		c.start(nil, hasPriorities)
-		first := asked.start("", time.Minute, timer{})
-		_, remaining := c.triggerOf(ownerRequest, first, false, first.due-1)
-		second := asked.start("", time.Hour, remaining)
-		if actual, _ := c.triggerOf(ownerRequest, second, false, first.due); actual.cause != expected {
+	for hasPriorities, expected := range map[bool]Cause{false: CauseRequeue, true: causeChange} {
+		c, asked := newCauses("timers"), &Intervals{Controller: "timers"}
+		c.Start(nil, hasPriorities)
+		first := asked.Start("", time.Minute, Timer{})
+		_, remaining := c.TriggerOf(ownerRequest, first, false, first.Due-1)
+		second := asked.Start("", time.Hour, remaining)
+		if actual, _ := c.TriggerOf(ownerRequest, second, false, first.Due); actual.cause != expected {
 			t.Errorf("with priorities %v: %+v", hasPriorities, actual)
 		}
 	}
 }
 
 func TestCountingWorkAllocatesNothing(t *testing.T) {
-	c, counters := newCauses("allocations"), newWorkCounters("allocations")
-	c.start(nil, false)
+	c, counters := newCauses("allocations"), NewWorkCounters("allocations")
+	c.Start(nil, false)
 	allocations := testing.AllocsPerRun(100, func() {
-		c.add(ownerRequest, false, 1)
-		c.take(ownerRequest)
-		found, _ := c.triggerOf(ownerRequest, nil, false, 2)
-		counters.record(found, 2, 3)
-		c.done(ownerRequest)
+		c.Add(ownerRequest, false, 1)
+		c.Take(ownerRequest)
+		found, _ := c.TriggerOf(ownerRequest, nil, false, 2)
+		counters.Record(found, 2, 3)
+		c.Done(ownerRequest)
 	})
 	if allocations > 0 {
 		t.Errorf("%v allocations", allocations)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"slices"
@@ -9,6 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // A queue does not learn which event has caused an add. But the package sees each event before any handler does, and
@@ -27,12 +31,12 @@ type namedEvent struct {
 	change string
 	// text is such as "update jobs.v1.batch shop/export".
 	text string
-	at   moment
+	at   clock.Moment
 }
 
-// announce must be called before the informer gets the event. scope may be nil.
-func (l *eventLog) announce(event watch.Event, scope *scope) {
-	if !hasTracerProvider() {
+// Announce must be called before the informer gets the event. scope may be nil.
+func (l *Log) Announce(event watch.Event, scope *apiserver.Scope) {
+	if !telemetry.HasTracerProvider() {
 		return
 	}
 	object, isObject := event.Object.(metav1.Object)
@@ -40,8 +44,8 @@ func (l *eventLog) announce(event watch.Event, scope *scope) {
 	if !isObject || change == "" || scope == nil {
 		return
 	}
-	text := change + " " + resourceName(scope.GroupVersionResource) + " " + keyOf(object)
-	named := &namedEvent{change: change, text: text, at: currentMoment()}
+	text := change + " " + apiserver.ResourceName(scope.GroupVersionResource) + " " + apiserver.KeyOf(object)
+	named := &namedEvent{change: change, text: text, at: clock.Now()}
 	for pending := range l.pending.Range {
 		pending.(*pendingEvents).note(object, named)
 	}
@@ -57,7 +61,7 @@ type candidates struct {
 }
 
 // expire forgets the events that no handler has turned into an add in time.
-func (c candidates) expire(now moment) candidates {
+func (c candidates) expire(now clock.Moment) candidates {
 	for len(c.events) > 0 && now-c.events[0].at > handlerLag {
 		if c.hasAdd || c.omitted > 0 {
 			return candidates{}
@@ -72,7 +76,7 @@ func (c candidates) expire(now moment) candidates {
 type pendingEvents struct {
 	mu        sync.Mutex
 	byRequest map[types.NamespacedName]candidates
-	sweptAt   moment
+	sweptAt   clock.Moment
 }
 
 func (p *pendingEvents) note(object metav1.Object, event *namedEvent) {
@@ -114,7 +118,7 @@ func (p *pendingEvents) noteFor(name types.NamespacedName, event *namedEvent) {
 }
 
 // confirm is for an add. A predicate may have dropped any event, so different events count only when each has an add.
-func (p *pendingEvents) confirm(name types.NamespacedName, now moment, into *confirmedEvents) {
+func (p *pendingEvents) confirm(name types.NamespacedName, now clock.Moment, into *ConfirmedEvents) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	found := p.byRequest[name].expire(now)
@@ -125,7 +129,7 @@ func (p *pendingEvents) confirm(name types.NamespacedName, now moment, into *con
 		for _, event := range found.events {
 			into.add(event)
 		}
-		into.omitted += found.omitted
+		into.Omitted += found.omitted
 		delete(p.byRequest, name)
 		return
 	case found.omitted == 0 && !slices.ContainsFunc(found.events, differs):
@@ -146,27 +150,27 @@ func (p *pendingEvents) dropAmbiguous(name types.NamespacedName) {
 	}
 }
 
-// confirmedEvents are those that have triggered one reconcile.
-type confirmedEvents struct {
-	changes []string
-	texts   []string
-	omitted int
+// ConfirmedEvents are those that have triggered one reconcile.
+type ConfirmedEvents struct {
+	Changes []string
+	Texts   []string
+	Omitted int
 }
 
-func (c *confirmedEvents) add(event *namedEvent) {
-	c.addChange(event.change)
-	if slices.Contains(c.texts, event.text) {
+func (c *ConfirmedEvents) add(event *namedEvent) {
+	c.AddChange(event.change)
+	if slices.Contains(c.Texts, event.text) {
 		return
 	}
-	if len(c.texts) < maxTriggeredBy {
-		c.texts = append(c.texts, event.text)
+	if len(c.Texts) < maxTriggeredBy {
+		c.Texts = append(c.Texts, event.text)
 	} else {
-		c.omitted++
+		c.Omitted++
 	}
 }
 
-func (c *confirmedEvents) addChange(change string) {
-	if !slices.Contains(c.changes, change) {
-		c.changes = append(c.changes, change)
+func (c *ConfirmedEvents) AddChange(change string) {
+	if !slices.Contains(c.Changes, change) {
+		c.Changes = append(c.Changes, change)
 	}
 }

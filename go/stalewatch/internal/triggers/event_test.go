@@ -1,4 +1,4 @@
-package stalewatch
+package triggers
 
 import (
 	"encoding/json"
@@ -11,6 +11,8 @@ import (
 
 	"go.opentelemetry.io/otel"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 // A letter is an event, + an add, - one with low priority, _ a pause, and ! a reconcile.
@@ -20,25 +22,25 @@ func TestOnlyConfirmedEventsAreNamed(t *testing.T) {
 		"ab+": "", "ab++": "ab", "ab+!+": "", "a+!+": "", "abcdefghi+++++++++": "abcdefgh.",
 	} {
 		c := newCauses("test")
-		c.start(&eventLog{}, true)
+		c.Start(&Log{}, true)
 		now := time.Second
 		for _, step := range steps {
 			switch step {
 			case '+':
-				c.add(ownerRequest, false, now)
+				c.Add(ownerRequest, false, now)
 			case '-':
-				c.add(ownerRequest, true, now)
+				c.Add(ownerRequest, true, now)
 			case '_':
 				now += time.Second
 			case '!':
-				c.take(ownerRequest)
-				c.done(ownerRequest)
+				c.Take(ownerRequest)
+				c.Done(ownerRequest)
 			default:
 				c.pending.note(&metav1.ObjectMeta{Name: "owner"}, &namedEvent{text: string(step), at: now})
 			}
 		}
-		_, events := c.peek(ownerRequest)
-		if actual := strings.Join(events.texts, "") + strings.Repeat(".", events.omitted); actual != expected {
+		_, events := c.Peek(ownerRequest)
+		if actual := strings.Join(events.Texts, "") + strings.Repeat(".", events.Omitted); actual != expected {
 			t.Errorf("%s names %q", steps, actual)
 		}
 	}
@@ -47,12 +49,12 @@ func TestOnlyConfirmedEventsAreNamed(t *testing.T) {
 func TestOnlyThePriorityProvesAResync(t *testing.T) {
 	for isLow, expected := range map[bool]string{false: "", true: "resync"} {
 		c := newCauses("test")
-		c.start(&eventLog{}, isLow)
+		c.Start(&Log{}, isLow)
 		c.replays.endFirstList(c.firstList, 1)
-		c.replays.noteResync(time.Minute)
-		c.add(ownerRequest, isLow, time.Minute)
-		if _, events := c.peek(ownerRequest); strings.Join(events.changes, "") != expected {
-			t.Errorf("with low priority %v: %v", isLow, events.changes)
+		c.replays.NoteResync(time.Minute)
+		c.Add(ownerRequest, isLow, time.Minute)
+		if _, events := c.Peek(ownerRequest); strings.Join(events.Changes, "") != expected {
+			t.Errorf("with low priority %v: %v", isLow, events.Changes)
 		}
 	}
 }
@@ -72,7 +74,7 @@ func TestPendingEventsAreBounded(t *testing.T) {
 
 func init() {
 	// Events are only named for traces.
-	otel.SetTracerProvider(spans)
+	otel.SetTracerProvider(testkit.Spans)
 }
 
 func TestTheLimitOfNamedEventsIsTheSharedOne(t *testing.T) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import "sync"
 
-// eventLog is what the informers of one API server have recently delivered, as far as it explains an add to a queue.
-type eventLog struct {
-	replays    replays
-	deliveries deliveries
+// Log is what the informers of one API server have recently delivered, as far as it explains an add to a queue.
+type Log struct {
+	Replays    replays
+	Deliveries Deliveries
 	// pending has the *pendingEvents of each gate's queue as a key.
 	pending sync.Map
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"context"
@@ -14,6 +14,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 const (
@@ -58,8 +62,8 @@ func keepProgress(match []byte) []byte {
 
 // streak is the reconciles of one request that its own writes triggered, and that wrote again.
 type streak struct {
-	since  moment
-	lastAt moment
+	since  clock.Moment
+	lastAt clock.Moment
 	steps  int
 	// allSteps is like steps, but interruptions don't lower it.
 	allSteps int
@@ -81,7 +85,7 @@ type writeLoops[request comparable] struct {
 	timer   *time.Timer
 	streaks map[request]*streak
 	// logged has the time at which each request was last in a loop. One that pauses is still logged only once.
-	logged map[request]moment
+	logged map[request]clock.Moment
 }
 
 func (l *writeLoops[request]) enqueued(req request, object metav1.Object) {
@@ -95,22 +99,22 @@ func (l *writeLoops[request]) enqueued(req request, object metav1.Object) {
 	}
 }
 
-// proceed is for a reconcile that a write to the type of written triggered, and that has written again.
-func (l *writeLoops[request]) proceed(ctx context.Context, req request, written *scope, now moment) {
+// Proceed is for a reconcile that a write to the type of written triggered, and that has written again.
+func (l *writeLoops[request]) Proceed(ctx context.Context, req request, written *apiserver.Scope, now clock.Moment) {
 	if steps, isNew := l.step(req, now); isNew {
-		loggerFrom(ctx).Error(nil, "Object is in a write loop", "object", req,
-			"written", resourceName(written.GroupVersionResource), "reconciles", steps,
+		telemetry.LoggerFrom(ctx).Error(nil, "Object is in a write loop", "object", req,
+			"written", apiserver.ResourceName(written.GroupVersionResource), "reconciles", steps,
 			"remedy", "write only when something other than a timestamp has changed, or filter the watch on generation")
 	}
 }
 
 // step returns the length of the streak, and whether it's a loop that hasn't been logged yet.
-func (l *writeLoops[request]) step(req request, now moment) (int, bool) {
+func (l *writeLoops[request]) step(req request, now clock.Moment) (int, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.isActive.Swap(true) {
 		l.streaks = map[request]*streak{}
-		l.logged = map[request]moment{}
+		l.logged = map[request]clock.Moment{}
 		l.timer = time.AfterFunc(streakIdleTime, l.forgetIdle)
 	}
 	current := l.streaks[req]
@@ -137,7 +141,7 @@ func (s *streak) isEndless() bool {
 	return s.steps >= maxSteps && (lasts >= maxSlowStepsTime || (isFast && lasts >= maxFastStepsTime))
 }
 
-func (s *streak) advance(now moment) {
+func (s *streak) advance(now clock.Moment) {
 	s.steps++
 	s.allSteps++
 	s.lastAt = now
@@ -155,8 +159,8 @@ func (s *streak) advance(now moment) {
 	s.events = nil
 }
 
-// interrupt is for another client's change. That doesn't end a loop, but many short streaks must not add up to one.
-func (l *writeLoops[request]) interrupt(req request) {
+// Interrupt is for another client's change. That doesn't end a loop, but many short streaks must not add up to one.
+func (l *writeLoops[request]) Interrupt(req request) {
 	if !l.isActive.Load() {
 		return
 	}
@@ -168,8 +172,8 @@ func (l *writeLoops[request]) interrupt(req request) {
 	}
 }
 
-// end is for a reconcile that has changed nothing, or whose predecessor has triggered nothing.
-func (l *writeLoops[request]) end(req request) {
+// End is for a reconcile that has changed nothing, or whose predecessor has triggered nothing.
+func (l *writeLoops[request]) End(req request) {
 	if !l.isActive.Load() {
 		return
 	}
@@ -186,8 +190,8 @@ func (l *writeLoops[request]) remove(req request) {
 	delete(l.streaks, req)
 }
 
-// stop ends every loop, because the controller has stopped.
-func (l *writeLoops[request]) stop() {
+// Stop ends every loop, because the controller has stopped.
+func (l *writeLoops[request]) Stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for req := range l.streaks {
@@ -200,7 +204,7 @@ func (l *writeLoops[request]) stop() {
 }
 
 func (l *writeLoops[request]) forgetIdle() {
-	limit := currentMoment() - streakIdleTime
+	limit := clock.Now() - streakIdleTime
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for req, each := range l.streaks {

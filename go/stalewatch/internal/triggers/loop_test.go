@@ -1,4 +1,4 @@
-package stalewatch
+package triggers
 
 import (
 	"strconv"
@@ -7,16 +7,19 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+	"stalewatch.dev/go/stalewatch/internal/testkit"
 )
 
 func TestACounterIsALoopAfterMinutesOfFastStepsOrAnHourOfSlowOnes(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	registerMetricsWith(registry, logr.Discard())
+	telemetry.Register(registry, logr.Discard())
 	for gap, expected := range map[time.Duration]int{100 * time.Millisecond: 0, time.Second: 1, 5 * time.Second: 0, 10 * time.Second: 1} {
-		loops := &newCauses("counter").loops
+		loops := &newCauses("counter").Loops
 		logged := 0
 		for step := range 400 {
-			loops.enqueued(ownerRequest, configMap(strconv.Itoa(step)))
+			loops.enqueued(ownerRequest, testkit.ConfigMap(strconv.Itoa(step)))
 			if _, isNew := loops.step(ownerRequest, time.Duration(step)*gap); isNew {
 				logged++
 			}
@@ -24,8 +27,8 @@ func TestACounterIsALoopAfterMinutesOfFastStepsOrAnHourOfSlowOnes(t *testing.T) 
 		if logged != expected {
 			t.Errorf("a step every %v is logged %d times", gap, logged)
 		}
-		loops.end(ownerRequest)
-		if looping := sumIn(t, registry, "stalewatch_write_loop_objects", "counter"); looping != 0 {
+		loops.End(ownerRequest)
+		if looping := testkit.SumIn(t, registry, "stalewatch_write_loop_objects", "counter"); looping != 0 {
 			t.Errorf("%v objects still count", looping)
 		}
 	}
@@ -42,10 +45,10 @@ func TestOnlyTheCurrentTimeIsIgnored(t *testing.T) {
 		"bytes":        {func(step int) string { return strconv.FormatInt(int64(step+1)<<30, 10) }, false},
 		"cursor":       {func(step int) string { return now.AddDate(-1, 0, step).Format(time.RFC3339) }, false},
 	} {
-		loops := &newCauses("values").loops
+		loops := &newCauses("values").Loops
 		isLoop := false
 		for step := range 20 {
-			object := configMap("same")
+			object := testkit.ConfigMap("same")
 			object.ResourceVersion = strconv.Itoa(step)
 			object.Data = map[string]string{"value": each.valueAt(step)}
 			loops.enqueued(ownerRequest, object)
@@ -59,10 +62,10 @@ func TestOnlyTheCurrentTimeIsIgnored(t *testing.T) {
 }
 
 func TestAnInterruptedStreakRemembersFewStates(t *testing.T) {
-	loops := &newCauses("endless").loops
+	loops := &newCauses("endless").Loops
 	for step := range 1000 {
-		loops.interrupt(ownerRequest)
-		loops.enqueued(ownerRequest, configMap(strconv.Itoa(step)))
+		loops.Interrupt(ownerRequest)
+		loops.enqueued(ownerRequest, testkit.ConfigMap(strconv.Itoa(step)))
 		loops.step(ownerRequest, time.Duration(step)*time.Second)
 	}
 	if states := len(loops.streaks[ownerRequest].states); states > maxSteps {
@@ -71,12 +74,12 @@ func TestAnInterruptedStreakRemembersFewStates(t *testing.T) {
 }
 
 func TestShortStreaksDoNotAddUpToALoop(t *testing.T) {
-	loops := &newCauses("short").loops
+	loops := &newCauses("short").Loops
 	for step := range 300 {
 		if step%3 == 0 {
-			loops.interrupt(ownerRequest)
+			loops.Interrupt(ownerRequest)
 		}
-		loops.enqueued(ownerRequest, configMap("same"))
+		loops.enqueued(ownerRequest, testkit.ConfigMap("same"))
 		if _, isNew := loops.step(ownerRequest, time.Duration(step)*time.Minute); isNew {
 			t.Fatalf("step %d is a loop", step)
 		}

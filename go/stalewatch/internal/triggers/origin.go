@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"slices"
@@ -13,6 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 // A queue isn't told which event caused an add. But a handler adds its requests before it returns, so the event is one
@@ -22,7 +25,7 @@ import (
 type delivery struct {
 	// handler identifies the call.
 	handler any
-	scope   *scope
+	scope   *apiserver.Scope
 	object  metav1.Object
 	// keepsSpec is true for an update that leaves the generation as it was.
 	keepsSpec bool
@@ -30,15 +33,15 @@ type delivery struct {
 	isListed bool
 }
 
-// deliveries has those of one manager, the oldest first.
-type deliveries struct {
+// Deliveries has those of one manager, the oldest first.
+type Deliveries struct {
 	count   atomic.Int32
 	mu      sync.Mutex
 	current []delivery
 }
 
-// begin notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
-func (d *deliveries) begin(handler any, from *scope, old, item any, isListed bool) *deliveries {
+// Begin notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
+func (d *Deliveries) Begin(handler any, from *apiserver.Scope, old, item any, isListed bool) *Deliveries {
 	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
 	}
@@ -60,7 +63,7 @@ func (d *deliveries) begin(handler any, from *scope, old, item any, isListed boo
 	return d
 }
 
-func (d *deliveries) end(of any) {
+func (d *Deliveries) End(of any) {
 	if d == nil {
 		return
 	}
@@ -74,7 +77,7 @@ func (d *deliveries) end(of any) {
 
 // find prefers an event of the requested object or of one that it owns, and otherwise takes the latest. isCertain is
 // false if the request may have come from an event of another type.
-func (d *deliveries) find(request types.NamespacedName) (found delivery, isFound, isCertain bool) {
+func (d *Deliveries) find(request types.NamespacedName) (found delivery, isFound, isCertain bool) {
 	if d.count.Load() == 0 {
 		return delivery{}, false, false
 	}
@@ -106,7 +109,7 @@ func (d delivery) isOwnedBy(request types.NamespacedName) bool {
 
 // The values of the label "origin".
 const (
-	originOwnWrite = "own_write"
+	OriginOwnWrite = "own_write"
 	// originSpec means that the reconciled object was created or deleted, or got a new generation.
 	originSpec  = "spec"
 	originEvent = "event"
@@ -114,7 +117,7 @@ const (
 
 // blamedEvent is the event that is blamed for a reconcile. Its scope is nil if there is none.
 type blamedEvent struct {
-	scope   *scope
+	Scope   *apiserver.Scope
 	version uint64
 	isSpec  bool
 }
@@ -132,8 +135,8 @@ type originSeries struct {
 	seconds    prometheus.Counter
 }
 
-// origins splits the changes of one controller by the event behind them, like origins.ts of the TypeScript library.
-type origins struct {
+// Origins splits the changes of one controller by the event behind them, like origins.ts of the TypeScript library.
+type Origins struct {
 	controller string
 
 	mu             sync.Mutex
@@ -142,8 +145,8 @@ type origins struct {
 	series         map[originKey]originSeries
 }
 
-// wrote is for a reconcile's write that has changed something.
-func (o *origins) wrote(version uint64) {
+// Wrote is for a reconcile's write that has changed something.
+func (o *Origins) Wrote(version uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.written == nil || len(o.written) >= rememberedWrites {
@@ -156,15 +159,15 @@ func (o *origins) wrote(version uint64) {
 }
 
 // isOwn needs the mutex.
-func (o *origins) isOwn(event blamedEvent) bool {
+func (o *Origins) isOwn(event blamedEvent) bool {
 	_, isRecent := o.written[event.version]
 	_, isEarlier := o.writtenEarlier[event.version]
 	return isRecent || isEarlier
 }
 
 // blame keeps the first event that the controller didn't cause itself, or else its last write.
-func (o *origins) blame(earlier blamedEvent, next delivery, request types.NamespacedName) blamedEvent {
-	if earlier.scope != nil {
+func (o *Origins) blame(earlier blamedEvent, next delivery, request types.NamespacedName) blamedEvent {
+	if earlier.Scope != nil {
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		if !o.isOwn(earlier) {
@@ -172,23 +175,23 @@ func (o *origins) blame(earlier blamedEvent, next delivery, request types.Namesp
 		}
 	}
 	isSpec := !next.keepsSpec && next.hasName(request) && !next.isOwnedBy(request)
-	return blamedEvent{scope: next.scope, version: versionOf(next.object), isSpec: isSpec}
+	return blamedEvent{Scope: next.scope, version: apiserver.VersionOf(next.object), isSpec: isSpec}
 }
 
-// count returns the origin. That is known only now, because an event often arrives before the response to its write.
-func (o *origins) count(event blamedEvent, took time.Duration) string {
+// Count returns the origin. That is known only now, because an event often arrives before the response to its write.
+func (o *Origins) Count(event blamedEvent, took time.Duration) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	key := originKey{origin: originEvent, resource: event.scope.GroupResource()}
+	key := originKey{origin: originEvent, resource: event.Scope.GroupResource()}
 	if o.isOwn(event) {
-		key.origin = originOwnWrite
+		key.origin = OriginOwnWrite
 	} else if event.isSpec {
 		key.origin = originSpec
 	}
 	series, exists := o.series[key]
 	if !exists {
 		labels := []string{o.controller, key.origin, key.resource.Group, key.resource.Resource}
-		series = originSeries{changeReconciles.WithLabelValues(labels...), changeSeconds.WithLabelValues(labels...)}
+		series = originSeries{telemetry.ChangeReconciles.WithLabelValues(labels...), telemetry.ChangeSeconds.WithLabelValues(labels...)}
 		if o.series == nil {
 			o.series = map[originKey]originSeries{}
 		}

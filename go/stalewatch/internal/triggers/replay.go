@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"math"
@@ -9,6 +9,8 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
 )
 
 // Each handler of an informer has its own goroutine, so that of a controller can be ahead of ours or behind it.
@@ -25,14 +27,14 @@ const maxChanged = 10_000
 
 // replay is a time in which informers hand out objects that have not changed: a first list or a resync.
 type replay struct {
-	from  moment
-	until moment
+	from  clock.Moment
+	until clock.Moment
 	// changed has the names of the objects that did change meanwhile, and those of their owners. It has no namespaces,
 	// because a reference does not say whether the owner has one.
 	changed map[string]bool
 }
 
-func (r *replay) explains(name string, added moment) bool {
+func (r *replay) explains(name string, added clock.Moment) bool {
 	return r.from <= added && added <= r.until && !r.changed[name]
 }
 
@@ -53,13 +55,13 @@ func (r *replays) startFirstList() *replay {
 }
 
 // endFirstList is for the start of the workers. controller-runtime 0.20 does not wait for its handlers before that.
-func (r *replays) endFirstList(list *replay, now moment) {
+func (r *replays) endFirstList(list *replay, now clock.Moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	list.until = now + handlerLag
 }
 
-func (r *replays) noteResync(now moment) {
+func (r *replays) NoteResync(now clock.Moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if count := len(r.resyncs); count > 0 && now <= r.resyncs[count-1].until {
@@ -72,7 +74,7 @@ func (r *replays) noteResync(now moment) {
 	r.resyncs = append(r.resyncs[max(0, len(r.resyncs)+1-maxResyncs):], started)
 }
 
-func (r *replays) noteChange(object metav1.Object, now moment) {
+func (r *replays) NoteChange(object metav1.Object, now clock.Moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.closeEnded(now)
@@ -88,17 +90,17 @@ func (r *replays) noteChange(object metav1.Object, now moment) {
 }
 
 // closeEnded needs the mutex.
-func (r *replays) closeEnded(now moment) {
+func (r *replays) closeEnded(now clock.Moment) {
 	r.open = slices.DeleteFunc(r.open, func(each *replay) bool { return each.until < now })
 }
 
-func (r *replays) isListed(list *replay, name string, added moment) bool {
+func (r *replays) isListed(list *replay, name string, added clock.Moment) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return list.explains(name, added)
 }
 
-func (r *replays) isResynced(name string, added moment) bool {
+func (r *replays) isResynced(name string, added clock.Moment) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, each := range slices.Backward(r.resyncs) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
 import (
 	"sync"
@@ -9,6 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
 
 const maxNamedIntervals = 32
@@ -35,22 +38,22 @@ func rangeOf(after time.Duration) string {
 	return lastRange
 }
 
-// timer is a delayed add of a queue. The zero value means none.
-type timer struct {
-	interval *intervalSeries
-	due      moment
+// Timer is a delayed add of a queue. The zero value means none.
+type Timer struct {
+	Interval *IntervalSeries
+	Due      clock.Moment
 }
 
-type requeue struct {
-	timer
-	// first is the timer that will fire: this one, or an earlier one that has remained in the queue.
-	first   timer
-	askedBy *predecessor
+type Requeue struct {
+	Timer
+	// First is the timer that will fire: this one, or an earlier one that has remained in the queue.
+	First   Timer
+	AskedBy *telemetry.Predecessor
 }
 
-// intervalSeries has the counters of one interval.
-type intervalSeries struct {
-	name       string
+// IntervalSeries has the counters of one interval.
+type IntervalSeries struct {
+	Name       string
 	fired      prometheus.Counter
 	superseded prometheus.Counter
 	dropped    prometheus.Counter
@@ -62,66 +65,66 @@ type intervalSeries struct {
 	lateness prometheus.Observer
 }
 
-// intervals measures the requeues of one controller.
-type intervals struct {
-	controller string
+// Intervals measures the requeues of one controller.
+type Intervals struct {
+	Controller string
 
 	mu     sync.Mutex
 	names  map[string]bool
-	series map[string]*intervalSeries
+	series map[string]*IntervalSeries
 }
 
-func (i *intervals) start(name string, after time.Duration, remaining timer) *requeue {
+func (i *Intervals) Start(name string, after time.Duration, remaining Timer) *Requeue {
 	if i.allows(name) {
-		requeueInterval.WithLabelValues(i.controller, name).Set(after.Seconds())
+		telemetry.RequeueInterval.WithLabelValues(i.Controller, name).Set(after.Seconds())
 	} else {
 		name = rangeOf(after)
 	}
 	series := i.createCounters(name)
 	series.firstUse.Do(func() {
-		series.delay = requeueDelay.WithLabelValues(i.controller, name)
-		series.lateness = requeueLateness.WithLabelValues(i.controller, name)
+		series.delay = telemetry.RequeueDelay.WithLabelValues(i.Controller, name)
+		series.lateness = telemetry.RequeueLateness.WithLabelValues(i.Controller, name)
 	})
 	series.delay.Observe(after.Seconds())
-	now := currentMoment()
+	now := clock.Now()
 	// The sum overflows for the longest durations.
-	asked := timer{interval: series, due: max(now+after, after)}
-	if remaining.due != 0 && remaining.due < asked.due {
-		return &requeue{timer: asked, first: remaining}
+	asked := Timer{Interval: series, Due: max(now+after, after)}
+	if remaining.Due != 0 && remaining.Due < asked.Due {
+		return &Requeue{Timer: asked, First: remaining}
 	}
-	return &requeue{timer: asked, first: asked}
+	return &Requeue{Timer: asked, First: asked}
 }
 
 // createCounters lets the counters of an interval start at 0, because a rate misses the first increase of a new series.
-func (i *intervals) createCounters(name string) *intervalSeries {
+func (i *Intervals) createCounters(name string) *IntervalSeries {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.series == nil {
-		i.series = map[string]*intervalSeries{}
+		i.series = map[string]*IntervalSeries{}
 	}
 	series := i.series[name]
 	if series == nil {
-		series = &intervalSeries{
-			name:       name,
-			fired:      requeues.WithLabelValues(i.controller, name, "fired"),
-			superseded: requeues.WithLabelValues(i.controller, name, "superseded"),
-			dropped:    requeues.WithLabelValues(i.controller, name, "dropped"),
-			work:       newWorkSeries(i.controller, causeRequeue, name),
+		series = &IntervalSeries{
+			Name:       name,
+			fired:      telemetry.Requeues.WithLabelValues(i.Controller, name, "fired"),
+			superseded: telemetry.Requeues.WithLabelValues(i.Controller, name, "superseded"),
+			dropped:    telemetry.Requeues.WithLabelValues(i.Controller, name, "dropped"),
+			work:       newWorkSeries(i.Controller, CauseRequeue, name),
 		}
 		i.series[name] = series
 	}
 	return series
 }
 
-// createRanges does so for the intervals of plain requeues.
-func (i *intervals) createRanges() {
+// CreateRanges does so for the intervals of plain requeues.
+func (i *Intervals) CreateRanges() {
 	for _, each := range ranges {
 		i.createCounters(each.name)
 	}
 	i.createCounters(lastRange)
 }
 
-func (i *intervals) allows(name string) bool {
+func (i *Intervals) allows(name string) bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.names == nil {
@@ -133,26 +136,26 @@ func (i *intervals) allows(name string) bool {
 	return i.names[name]
 }
 
-// end is for the start of the next reconcile. ended may be nil.
-func (i *intervals) end(ended *requeue, now moment) {
+// End is for the start of the next reconcile. ended may be nil.
+func (i *Intervals) End(ended *Requeue, now clock.Moment) {
 	if ended == nil {
 		return
 	}
-	if now < ended.due {
-		ended.interval.superseded.Inc()
+	if now < ended.Due {
+		ended.Interval.superseded.Inc()
 		return
 	}
-	ended.interval.fired.Inc()
+	ended.Interval.fired.Inc()
 	var span trace.SpanContext
-	if ended.askedBy != nil {
-		span = ended.askedBy.span
+	if ended.AskedBy != nil {
+		span = ended.AskedBy.Span
 	}
-	observeWithExemplar(ended.interval.lateness, now-ended.due, span)
+	telemetry.ObserveWithExemplar(ended.Interval.lateness, now-ended.Due, span)
 }
 
-// drop is for the end of the controller. dropped may be nil.
-func (i *intervals) drop(dropped *requeue) {
+// Drop is for the end of the controller. dropped may be nil.
+func (i *Intervals) Drop(dropped *Requeue) {
 	if dropped != nil {
-		dropped.interval.dropped.Inc()
+		dropped.Interval.dropped.Inc()
 	}
 }

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package stalewatch
+package triggers
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"stalewatch.dev/go/stalewatch/internal/clock"
+	"stalewatch.dev/go/stalewatch/internal/telemetry"
+)
 
 // workSeries counts the work for one cause, or for one interval.
 type workSeries struct {
@@ -11,30 +16,30 @@ type workSeries struct {
 	waitSeconds prometheus.Counter
 }
 
-func newWorkSeries(controller string, of cause, interval string) workSeries {
+func newWorkSeries(controller string, of Cause, interval string) workSeries {
 	return workSeries{
-		reconciles:  workReconciles.WithLabelValues(controller, causeNames[of], interval),
-		seconds:     workSeconds.WithLabelValues(controller, causeNames[of], interval),
-		waitSeconds: workWaitSeconds.WithLabelValues(controller, causeNames[of], interval),
+		reconciles:  telemetry.WorkReconciles.WithLabelValues(controller, causeNames[of], interval),
+		seconds:     telemetry.WorkSeconds.WithLabelValues(controller, causeNames[of], interval),
+		waitSeconds: telemetry.WorkWaitSeconds.WithLabelValues(controller, causeNames[of], interval),
 	}
 }
 
-// workCounters lacks causeRequeue, whose series belong to the intervals.
-type workCounters [causeCount]workSeries
+// WorkCounters lacks CauseRequeue, whose series belong to the intervals.
+type WorkCounters [CauseCount]workSeries
 
-func newWorkCounters(controller string) *workCounters {
-	var counters workCounters
-	for each := range causeCount {
-		if each != causeRequeue {
+func NewWorkCounters(controller string) *WorkCounters {
+	var counters WorkCounters
+	for each := range CauseCount {
+		if each != CauseRequeue {
 			counters[each] = newWorkSeries(controller, each, "")
 		}
 	}
 	return &counters
 }
 
-func (c *workCounters) record(of trigger, started, ended moment) {
+func (c *WorkCounters) Record(of Trigger, started, ended clock.Moment) {
 	series := &c[of.cause]
-	if of.cause == causeRequeue {
+	if of.cause == CauseRequeue {
 		series = &of.interval.work
 	}
 	series.reconciles.Inc()
