@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -209,6 +210,8 @@ func TestAnInformerExportsItsCacheUntilItStops(t *testing.T) {
 		changedAt := float64(time.Now().UnixMilli()) / 1000
 		p.Eventually("an audit agrees", func() bool { return p.metric("stalewatch_cache_verified_timestamp_seconds") > changedAt })
 		p.expectMetric(1, "stalewatch_own_cache_state", cachestate.StateOK)
+		p.expectMetric(1, "stalewatch_informers", "true")
+		p.expectMetric(0, "stalewatch_informers", "false")
 		if listsOf(p.informer()) != 1 {
 			p.Error("a healthy informer has listed again")
 		}
@@ -362,6 +365,40 @@ func TestOnlyInformersAreFollowedAndEachByItself(t *testing.T) {
 	p.runSource(p.source())
 	p.awaitMetric(1, "stalewatch_cache_objects")
 	p.Eventually("the second has a name", func() bool { return sumOf(t, "stalewatch_cache_objects", p.name+"-2") == 1 })
+}
+
+// fromAnotherGoroutine hides the reflector from the transport, as a fork of it would.
+func fromAnotherGoroutine(next *toolscache.ListWatch) *toolscache.ListWatch {
+	return &toolscache.ListWatch{ListFunc: next.List, WatchFunc: func(options metav1.ListOptions) (events watch.Interface, err error) {
+		var sending sync.WaitGroup
+		sending.Go(func() { events, err = next.Watch(options) })
+		sending.Wait()
+		return events, err
+	}}
+}
+
+func TestAnInformerThatIsNotRecognizedIsCountedAndLogged(t *testing.T) {
+	p := startProgram(t, clientgo.Settings{})
+	p.runSource(p.source())
+	p.awaitMetric(1, "stalewatch_informers", "true")
+	timeout := int64(300)
+	for _, ofNoInformer := range []metav1.ListOptions{{AllowWatchBookmarks: true}, {TimeoutSeconds: &timeout}} {
+		events, err := p.source().Watch(ofNoInformer)
+		p.Must(err)
+		defer events.Stop()
+	}
+	p.expectMetric(0, "stalewatch_informers", "false")
+
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	hidden := toolscache.NewSharedIndexInformer(fromAnotherGoroutine(p.source()), &corev1.ConfigMap{}, 0, nil)
+	go hidden.Run(ctx.Done())
+	p.awaitMetric(1, "stalewatch_informers", "false")
+	p.ExpectLog("An informer isn't covered")
+	p.create("a")
+	p.expectKeys(hidden.GetStore(), "a")
+	stop()
+	p.awaitMetric(0, "stalewatch_informers", "false")
 }
 
 func TestWrapConfigUsesTheGivenRegistererAndSurvivesBadArguments(t *testing.T) {

@@ -69,7 +69,7 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	}
 	for name := range actual {
 		isOurs := slices.ContainsFunc([]string{"stale", "requeue", "store_"}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
-		isOnlyInGo := name == "stalewatch_stale_sync_timeouts_total" || name == "stalewatch_go_package_info" ||
+		isOnlyInGo := name == "stalewatch_stale_sync_timeouts_total" || name == "stalewatch_go_package_info" || name == "stalewatch_informers" ||
 			name == objectsMetric || name == reconcilesMetric || name == secondsMetric
 		if _, isKnown := expected[name]; isOurs && !isKnown && !isOnlyInGo {
 			t.Errorf("the library has no metric %s", name)

@@ -10,6 +10,7 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 
 	"stalewatch.dev/go/stalewatch/internal/apiserver"
+	"stalewatch.dev/go/stalewatch/internal/healing"
 	"stalewatch.dev/go/stalewatch/internal/ownwrites"
 	"stalewatch.dev/go/stalewatch/internal/telemetry"
 )
@@ -45,17 +46,17 @@ func (t *transport) route(request *http.Request) (*http.Response, error) {
 		}
 	}
 	target, isResource := apiserver.ParseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.PathPrefix))
-	if !isResource || request.URL.Host != t.cluster.Host {
-		return t.next.RoundTrip(request)
-	}
-	if t.cluster.relays != nil {
+	isOurs := isResource && request.URL.Host == t.cluster.Host
+	if isOurs && t.cluster.relays != nil {
 		if response, isRelayed, err := t.cluster.relays.RoundTrip(request, target, t.next); isRelayed {
 			return response, err
 		}
 	}
-	isStream := slices.Contains(connections, target.Subresource) ||
-		(request.Method == http.MethodGet && request.URL.Query().Has("watch"))
-	if isStream {
+	isWatch := request.Method == http.MethodGet && request.URL.Query().Has("watch")
+	if isWatch && t.cluster.relays != nil && healing.IsInformersWatch(request) {
+		return t.cluster.SendUncovered(request, t.next)
+	}
+	if !isOurs || isWatch || slices.Contains(connections, target.Subresource) {
 		return t.next.RoundTrip(request)
 	}
 	span := telemetry.NoSpan

@@ -4,8 +4,6 @@ package healing
 
 import (
 	"reflect"
-	goruntime "runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -140,23 +138,6 @@ func (t *timedInformer[options]) RemoveEventHandler(registered registration) err
 		t.handlers.remove(registered)
 	}
 	return err
-}
-
-// IsInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
-// would hold up all later ones, and an object that they miss gets an event of its own anyway. Their context has nothing
-// that tells them from other code, so we look for our own wrapper on the stack.
-func IsInEventHandler() bool {
-	callers := make([]uintptr, 128)
-	frames := goruntime.CallersFrames(callers[:goruntime.Callers(0, callers)])
-	for {
-		frame, hasMore := frames.Next()
-		if strings.Contains(frame.Function, ".(*timedHandler).") {
-			return true
-		}
-		if !hasMore {
-			return false
-		}
-	}
 }
 
 // transform is the cache's Transform. client-go never calls it concurrently for one informer, so neither do we.

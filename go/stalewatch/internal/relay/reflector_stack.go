@@ -6,20 +6,25 @@ import (
 	"bytes"
 	"regexp"
 	"runtime/debug"
+
+	toolscache "k8s.io/client-go/tools/cache"
+
+	"stalewatch.dev/go/stalewatch/internal/healing"
 )
 
 // A reflector's list looks like any other, and two informers may watch the same URL. Before client-go 0.33, its
 // requests don't even carry a context. But the transport runs on the caller's goroutine, so the stack trace shows
 // whether that is a reflector, and which one: it watches on one goroutine for life, and starts another for each list.
+// An informer that this fails to recognize shows in stalewatch_informers.
 
 var (
-	reflectorFrame = []byte("\nk8s.io/client-go/tools/cache.(*Reflector).")
-	// sourceFrame means that the package already follows the informer, and may be sending a request of its own.
-	sourceFrame = []byte(".(*observedSource).")
+	reflectorMethod = healing.MethodPrefix[toolscache.Reflector]()
+	reflectorFrame  = []byte("\n" + reflectorMethod)
+	// sourceFrame means that the package already follows the informer.
+	sourceFrame = []byte("\n" + healing.SourceMethod)
 
 	currentGoroutine = regexp.MustCompile(`^goroutine (\d+) `)
-	parentReflector  = regexp.MustCompile(
-		`\ncreated by k8s\.io/client-go/tools/cache\.\(\*Reflector\)\.\S+ in goroutine (\d+)\n`)
+	parentReflector  = regexp.MustCompile(`\ncreated by ` + regexp.QuoteMeta(reflectorMethod) + `\S+ in goroutine (\d+)\n`)
 )
 
 // callingReflector returns an ID of the reflector that is sending a request, or nothing for any other caller.

@@ -91,6 +91,8 @@ var (
 	Unverified = prometheus.NewDesc("stalewatch_cache_unverified",
 		"1 while audits can't vouch for the cache, because a relist didn't fix a difference or versions have no order. "+
 			"Absent without audits.", byCache, nil)
+	Informers = prometheus.NewDesc("stalewatch_informers",
+		"Number of running informers, by whether their watches heal.", []string{"name", "covered"}, nil)
 	CacheObjects = prometheus.NewDesc("stalewatch_cache_objects", "Number of objects in the cache.", byCache, nil)
 	CacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
