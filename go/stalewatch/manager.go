@@ -106,9 +106,7 @@ func newManager(name string, config *rest.Config, options manager.Options, with 
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.Connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
-		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
-	}
+	cluster.Connect(cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient()))
 	if options.LeaderElection {
 		cluster.Election = &ownwrites.Election{}
 		noteWin := func(context.Context) error {

@@ -25,12 +25,10 @@ func NewCache(mgr manager.Manager, name string, config *rest.Config, options cac
 	if err == nil && options.HTTPClient == nil {
 		options.HTTPClient, err = rest.HTTPClientFor(config)
 	}
-	if err == nil {
-		err = covered.Connect(config, options.HTTPClient)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cache %q: %w", name, err)
 	}
+	covered.Connect(options.HTTPClient)
 	return wrapNewCache(covered, nil)(config, options)
 }
 
@@ -56,9 +54,7 @@ func NewCluster(
 	if err != nil {
 		return nil, err
 	}
-	if err := covered.Connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
-		return nil, fmt.Errorf("cannot create the cluster %q: %w", name, err)
-	}
+	covered.Connect(cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient()))
 	return created, nil
 }
 

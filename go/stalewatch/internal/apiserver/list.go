@@ -8,12 +8,11 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 )
 
@@ -39,8 +38,12 @@ type (
 	ObjectLister  func(_ context.Context, _ *Scope, _ metav1.ListOptions, onlyMetadata bool) (ObjectList, error)
 )
 
-// listClient sends the package's own lists. It takes the selectors from the scope, and never retries.
-type listClient struct{ api *rest.RESTClient }
+// ListClient sends the package's own lists. It takes the selectors from the scope, and never retries. client-go's REST
+// client would count them in the program's own request metrics, use up its rate limit, and repeat its warnings.
+type ListClient struct {
+	Server *url.URL
+	Client *http.Client
+}
 
 type ownListKey struct{}
 
@@ -49,19 +52,7 @@ func IsOwnList(request *http.Request) bool {
 	return request.Context().Value(ownListKey{}) != nil
 }
 
-// NewListClient doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
-func NewListClient(config *rest.Config, client *http.Client) (listClient, error) {
-	config = rest.CopyConfig(config)
-	config.RateLimiter = nil
-	config.QPS = -1
-	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
-	// The informer has already logged that its API version is deprecated.
-	config.WarningHandler = rest.NoWarnings{}
-	api, err := rest.UnversionedRESTClientForConfigAndClient(config, client)
-	return listClient{api}, err
-}
-
-func (c listClient) Versions(ctx context.Context, of *Scope, options metav1.ListOptions) (list VersionList, err error) {
+func (c ListClient) Versions(ctx context.Context, of *Scope, options metav1.ListOptions) (list VersionList, err error) {
 	err = c.list(ctx, of, options, true, func(body io.Reader) error {
 		list, err = DecodeVersionList(body)
 		return err
@@ -69,14 +60,14 @@ func (c listClient) Versions(ctx context.Context, of *Scope, options metav1.List
 	return list, err
 }
 
-func (c listClient) Objects(
+func (c ListClient) Objects(
 	ctx context.Context, of *Scope, options metav1.ListOptions, onlyMetadata bool,
 ) (list ObjectList, err error) {
 	err = c.list(ctx, of, options, onlyMetadata, func(body io.Reader) error { return json.NewDecoder(body).Decode(&list) })
 	return list, err
 }
 
-func (c listClient) list(
+func (c ListClient) list(
 	ctx context.Context, of *Scope, options metav1.ListOptions, onlyMetadata bool, read func(io.Reader) error,
 ) error {
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, ownListKey{}, true), listTimeout)
@@ -87,14 +78,26 @@ func (c listClient) list(
 	if onlyMetadata {
 		accepted = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + accepted
 	}
-	body, err := c.api.Get().AbsPath(of.collectionPath()).MaxRetries(0).SetHeader("Accept", accepted).
-		SpecificallyVersionedParams(&options, metav1.ParameterCodec, metav1.SchemeGroupVersion).
-		Stream(ctx)
+	query, err := metav1.ParameterCodec.EncodeParameters(&options, metav1.SchemeGroupVersion)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = body.Close() }()
-	return read(body)
+	address := c.Server.JoinPath(of.collectionPath())
+	address.RawQuery = query.Encode()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Accept", accepted)
+	response, err := c.Client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return ErrorOf(response)
+	}
+	return read(response.Body)
 }
 
 // DecodeVersionList reads one object at a time. The watch cache sends a whole type in one response, and with

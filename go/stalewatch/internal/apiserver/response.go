@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,11 +16,15 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
+// ErrorOf returns the error for a response with a status of failure, and leaves its body readable.
 func ErrorOf(response *http.Response) error {
 	status := metav1.Status{Code: int32(response.StatusCode), Message: http.StatusText(response.StatusCode)}
 	if body, err := BufferBody(response); err == nil {
 		// The body from a gateway is no Status, and changes nothing.
 		_, _, _ = scheme.Codecs.UniversalDeserializer().Decode(body, nil, &status)
+	}
+	if seconds, err := strconv.ParseInt(response.Header.Get("Retry-After"), 10, 32); err == nil && status.Details == nil {
+		status.Details = &metav1.StatusDetails{RetryAfterSeconds: int32(seconds)}
 	}
 	return &apierrors.StatusError{ErrStatus: status}
 }

@@ -32,7 +32,8 @@ func CoverConfig(name string, config *rest.Config, with Policy) (*rest.Config, e
 		}
 		return wrap(next)
 	}
-	return config, covered.Connect(config, covered.relays.Client)
+	covered.Connect(covered.relays.Client)
+	return config, nil
 }
 
 // clusterQuery asks the WrapTransport of a rest.Config for its cluster. That field survives any copy of the

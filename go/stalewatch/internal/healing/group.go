@@ -8,6 +8,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -23,6 +24,7 @@ import (
 type Group struct {
 	Policy
 	Name         string
+	server       *url.URL
 	Host         string
 	PathPrefix   string
 	SyncPeriod   time.Duration
@@ -69,22 +71,21 @@ func NewPolicy(auditEvery time.Duration, renews bool, logger logr.Logger) Policy
 	}
 }
 
-// NewGroup needs a call of connect before its first informer starts.
+// NewGroup needs a call of Connect before its first informer starts.
 func NewGroup(name string, config *rest.Config, with Policy) (*Group, error) {
 	server, _, err := rest.DefaultServerUrlFor(config)
 	if err != nil {
 		return nil, err
 	}
-	created := &Group{Policy: with, Name: name, Host: server.Host, PathPrefix: strings.TrimSuffix(server.Path, "/")}
+	created := &Group{Policy: with, Name: name, server: server, Host: server.Host, PathPrefix: strings.TrimSuffix(server.Path, "/")}
 	created.Lifetime, created.end = context.WithCancel(context.Background())
 	return created, nil
 }
 
 // Connect takes the HTTP client of the cache, for the package's own lists.
-func (g *Group) Connect(config *rest.Config, httpClient *http.Client) error {
-	api, err := apiserver.NewListClient(config, httpClient)
+func (g *Group) Connect(httpClient *http.Client) {
+	api := apiserver.ListClient{Server: g.server, Client: httpClient}
 	g.ListVersions, g.ListObjects = api.Versions, api.Objects
-	return err
 }
 
 // Stop is for the manager's group. The last poll of each informer finds that it has stopped, or has never run.
