@@ -2,6 +2,7 @@ import { IdleTimer, messageOf } from "../base/index.ts";
 import {
   compareVersions,
   isNotFound,
+  isRefused,
   isTooManyRequests,
   isVersionTooLarge,
   type KubeObject,
@@ -166,6 +167,11 @@ export class Reflector<T extends KubeObject> {
     return true;
   }
 
+  /** Closes the current watch, if any. The next one continues at its version. */
+  watchAgain(): void {
+    if (this.#state.name === "watching") this.#attempt.abort();
+  }
+
   /** Returns the current resourceVersion on the API server. */
   async readVersion(signal: AbortSignal): Promise<string> {
     try {
@@ -202,7 +208,12 @@ export class Reflector<T extends KubeObject> {
 
   async #check(state: Checking): Promise<State<T>> {
     const written = this.#options.writtenVersion?.();
-    return transitions.afterCheck(state, await readVersion(this.#options, this.#attempt.signal), written);
+    const version = await readVersion(this.#options, this.#attempt.signal).catch((thrown: unknown) => {
+      // A cache with its own list function may not be allowed to list the path. If it may not watch either, that shows next.
+      if (this.#options.list && isRefused(thrown)) return "";
+      throw thrown;
+    });
+    return transitions.afterCheck(state, version, written);
   }
 
   /** Returns undefined if a paged list is necessary. */
@@ -319,6 +330,7 @@ export class Reflector<T extends KubeObject> {
       this.#opened = { openedAt };
       this.#succeeded();
       this.#failures.opened();
+      this.#options.sink.opened?.();
     };
     return this.#renewals.follow({ request, progress, onReplaced }, this.#attempt.signal);
   }

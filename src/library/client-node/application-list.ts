@@ -2,13 +2,15 @@
 //
 // Suppose that the path is /api/v1/pods, and the function only lists one namespace. client-node would cache that
 // namespace plus whichever other pods happen to change, and report those as deleted at each relist. We log the mistake,
-// and list the path ourselves from then on, so that the cache matches its watch.
+// and list the path ourselves from then on, so that the cache matches its watch. If we may not do that, the function's
+// result has to do.
 import { endsWithin, type Env, isRecord, messageOf, StalewatchError } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
   groupVersionOf,
   identitiesOf,
+  isRefused,
   keyOf,
   type KubeClient,
   type KubeObject,
@@ -20,20 +22,15 @@ import {
   statusError,
 } from "../kube/index.ts";
 import type { ListFunction } from "./api.ts";
+import { listErrors } from "./application-error.ts";
+import type { InformerConnection } from "./connections.ts";
 import { statusIn } from "./rejection.ts";
 
 /** The API server ends a list after 60 s, but client-node 1 waits forever on a dead connection. */
 const LIST_TIMEOUT_MS = 70_000;
 
-/** The errors of list functions, by the `ApiError` that stands for each. */
-const listErrors: WeakMap<object, unknown> = new WeakMap();
-
-/** Returns what client-node passes to `error` handlers: the list function's own error, or one with a `statusCode`. */
-export function applicationError(thrown: unknown): unknown {
-  if (!(thrown instanceof ApiError)) return thrown;
-  if (listErrors.has(thrown)) return listErrors.get(thrown);
-  return thrown.status === 0 ? thrown : Object.assign(thrown, { statusCode: thrown.status });
-}
+/** A watch from this version starts with all objects, as client-node's does after a list without a version. */
+const ANY_VERSION = "0";
 
 export interface ApplicationListOptions {
   readonly path: string;
@@ -47,8 +44,10 @@ export interface ApplicationListOptions {
 export class ApplicationList {
   readonly #options: ApplicationListOptions;
   #hasListed = false;
-  /** The function has left out objects, so it isn't called again. */
-  #isIncomplete = false;
+  /** That of the first list. */
+  #address: string | undefined;
+  /** The function may leave out objects or ask another cluster, so it's only called again if our own list is refused. */
+  #isUnfit = false;
   #hasReportedExtra = false;
 
   constructor(options: ApplicationListOptions) {
@@ -56,14 +55,25 @@ export class ApplicationList {
   }
 
   /** Throws an `ApiError`, or `BAD_ARGUMENTS` if the function doesn't list the path's type. */
-  async *pages(client: KubeClient, env: Env, signal: AbortSignal): AsyncIterable<ListPage<KubeObject>> {
+  async *pages(connection: InformerConnection, env: Env, signal: AbortSignal): AsyncIterable<ListPage<KubeObject>> {
+    const { client } = connection;
     const { resource, scope } = this.#options;
-    const page = this.#isIncomplete ? undefined : await this.#checkedPage(client, env, signal);
-    if (page) yield page;
-    else yield* client.list(resource, { ...scope, signal });
+    // An API client keeps the address that its `KubeConfig` had when it was made.
+    this.#isUnfit ||= connection.address() !== (this.#address ??= connection.address());
+    const isSkipped = this.#isUnfit;
+    const page = isSkipped ? undefined : await this.#checkedPage(client, env, signal);
+    if (page && !this.#isUnfit) return yield page;
+    try {
+      yield* client.list(resource, { ...scope, signal });
+    } catch (thrown) {
+      if (!isRefused(thrown)) throw thrown;
+      const given = isSkipped ? await this.#checkedPage(client, env, signal) : page;
+      if (!given) throw thrown;
+      yield { ...given, resourceVersion: given.resourceVersion || ANY_VERSION };
+    }
   }
 
-  /** Returns undefined if the function's result is of no use. */
+  /** Returns undefined if the function has no result. */
   async #checkedPage(client: KubeClient, env: Env, signal: AbortSignal): Promise<ListPage<KubeObject> | undefined> {
     const { path, resource } = this.#options;
     const list = await this.#call(env, signal);
@@ -80,7 +90,7 @@ export class ApplicationList {
     this.#reportExtra(page, env);
     const missing = page.resourceVersion && !token ? await this.#findMissing(page, client, signal) : undefined;
     this.#hasListed = true;
-    this.#isIncomplete = Boolean(missing || token || !page.resourceVersion);
+    this.#isUnfit = Boolean(missing || token || !page.resourceVersion);
     if (missing) {
       const remedy = "give the path and the list function the same namespace and selectors";
       env.log.error("List function omits objects of the watched path, listing the path instead", {
@@ -90,7 +100,7 @@ export class ApplicationList {
         remedy,
       });
     }
-    return this.#isIncomplete ? undefined : page;
+    return page;
   }
 
   /** Returns undefined if the function takes too long, or no longer returns a list. */

@@ -21,7 +21,8 @@ export interface InformerHold extends Pick<InformerRun, "cache" | "failed"> {
  *
  * Suppose that an `error` handler calls `stop` and then `start`, as client-node needs. Really doing so would skip the
  * backoff, and make the cache forget for how long it has been failing. So `stop` only silences the listeners at first,
- * and ends the run in the next turn of the event loop if nobody has started it again.
+ * and ends the run in the next turn of the event loop if nobody has started it again. If someone has, only an open watch
+ * is replaced.
  */
 export class HealingInformer<T> implements ClientNodeInformer<T> {
   readonly resource: Resource;
@@ -70,6 +71,7 @@ export class HealingInformer<T> implements ClientNodeInformer<T> {
 
   start(): Promise<void> {
     this.#succession.started();
+    if (!this.#isStarted) this.#run?.watchAgain();
     this.#isStarted = true;
     return this.#ensureRun(true).whenAttempted();
   }

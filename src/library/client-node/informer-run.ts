@@ -8,7 +8,6 @@ import { auditEveryMsOf, OwnCacheState } from "../controller/index.ts";
 import {
   isExpired,
   isVersionTooLarge,
-  type KubeClient,
   type KubeObject,
   type ListPage,
   type Resource,
@@ -16,9 +15,10 @@ import {
 } from "../kube/index.ts";
 import { publishProgram } from "../telemetry/index.ts";
 import type { MakeInformerOptions } from "./api.ts";
-import { applicationError, type ApplicationList } from "./application-list.ts";
+import { applicationError, isReported } from "./application-error.ts";
+import type { ApplicationList } from "./application-list.ts";
 import { originalOf } from "./cached-form.ts";
-import type { Connect } from "./connections.ts";
+import type { Connect, InformerConnection } from "./connections.ts";
 import type { ApplicationEnv } from "./settings.ts";
 import { shareTelemetry } from "./shared-telemetry.ts";
 
@@ -59,6 +59,9 @@ const MISTAKES: ReadonlySet<string> = new Set(["BAD_ARGUMENTS", "BAD_SELECTOR"])
 /** The running caches of each registry, whose names must differ. */
 const running: WeakMap<Meter, Set<Informer>> = new WeakMap();
 
+/** Where each cache has its last list from. Its version means nothing at another address. */
+const addresses: WeakMap<Informer, string | undefined> = new WeakMap();
+
 /** Runs from its construction until `stop`, or until a mistake in the informer's arguments shows. */
 export class InformerRun {
   /** Rejects if the `KubeConfig` is unusable. */
@@ -73,6 +76,7 @@ export class InformerRun {
   #attempt: PromiseWithResolvers<void> | undefined;
   /** Cleared once the handlers have received the first list. */
   #previous: Informer | undefined;
+  #cache: Informer | undefined;
   #hasSynced = false;
   #connection: "connecting" | "open" | "interrupted" = "interrupted";
 
@@ -97,17 +101,23 @@ export class InformerRun {
     this.#stopped.abort();
   }
 
+  /** Replaces the current watch. A list or a backoff goes on. */
+  watchAgain(): void {
+    this.#cache?.watchAgain();
+  }
+
   async #run(): Promise<void> {
     const { connect, env, program } = this.#options;
     this.#previous = await this.#options.previous;
-    const connection = await connect(env);
+    const connection = await connect(env, () => this.#moved());
     const name = publishProgram(env.meter, program, undefined) ?? "informer";
     const telemetry = shareTelemetry(name, { ...env, tracer: noopTracer });
     const caches = running.getOrInsertComputed(env.meter, () => new Set());
     const cache = this.#createCache(
-      connection.client,
+      connection,
       uniqueCacheName(name, this.#options.resource, this.#options.scope, caches),
     );
+    this.#cache = cache;
     caches.add(cache);
     const registration = cache.addHandler((event) => this.#changed(event, cache));
     cache
@@ -127,17 +137,17 @@ export class InformerRun {
     }
   }
 
-  #createCache(client: KubeClient, name: string): Informer {
+  #createCache(connection: InformerConnection, name: string): Informer {
     const { resource, scope, list, env, auditEvery } = this.#options;
-    const cache = new RelistingInformer(
+    const cache: Informer = new RelistingInformer(
       {
-        client,
+        client: connection.client,
         resource,
         scope,
         name,
         env,
         trialDelay: list && TRIAL_DELAY,
-        list: (signal) => this.#list(client, signal),
+        list: (signal) => this.#list(cache, connection, signal),
         connection: { opened: () => this.#opened(), interrupted: (thrown) => this.#interrupted(thrown) },
       },
       env,
@@ -146,20 +156,26 @@ export class InformerRun {
     return cache;
   }
 
-  async *#list(client: KubeClient, signal: AbortSignal): AsyncIterable<ListPage<KubeObject>> {
+  async *#list(cache: Informer, connection: InformerConnection, signal: AbortSignal): AsyncIterable<ListPage<KubeObject>> {
     const { resource, scope, list, resumes, env } = this.#options;
     this.#connecting();
+    const address = connection.address();
+    addresses.set(cache, address);
     const previous = resumes ? this.#previous : undefined;
-    if (previous) {
+    if (previous && addresses.get(previous) === address) {
       yield { items: previous.lister.list(), resourceVersion: previous.lastStoreSyncResourceVersion(), last: true };
       return;
     }
     try {
-      yield* list?.pages(client, env, signal) ?? client.list(resource, { ...scope, signal });
+      yield* list?.pages(connection, env, signal) ?? connection.client.list(resource, { ...scope, signal });
     } catch (thrown) {
       if (thrown instanceof StalewatchError && MISTAKES.has(thrown.code)) this.#fail(thrown);
       throw thrown;
     }
+  }
+
+  #moved(): void {
+    this.#cache?.relist("verification");
   }
 
   #changed(event: InformerEvent<KubeObject>, cache: Informer): void {
@@ -206,7 +222,7 @@ export class InformerRun {
     this.#connection = "interrupted";
     if (thrown === undefined || wasOpen || isExpired(thrown) || isVersionTooLarge(thrown)) return;
     this.#endAttempt();
-    this.#options.emit("error", applicationError(thrown));
+    if (isReported(thrown)) this.#options.emit("error", applicationError(thrown));
   }
 
   #endAttempt(): void {

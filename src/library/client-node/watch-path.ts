@@ -5,7 +5,7 @@ import type { Resource, Scope } from "../kube/index.ts";
 const PATH =
   /^\/*(?:api|apis\/(?<group>[a-z\d.-]+))\/(?<version>[a-z][a-z\d-]*)(?<watch>\/watch)?(?:\/namespaces\/(?<namespace>[^/]*))?\/(?<resource>[a-z\d-]+)(?:\/(?<name>[^/]+))?\/?$/;
 
-export interface WatchPath extends Pick<Resource, "group" | "version" | "resource"> {
+export interface WatchPath extends Pick<Resource, "group" | "version" | "resource" | "watchPath" | "maxWatchSeconds"> {
   readonly scope: Scope;
 }
 
@@ -30,5 +30,9 @@ export function parseWatchPath(path: string, labelSelector?: string, fieldSelect
     labelSelector: (labelSelector ?? parameters.get("labelSelector")) || undefined,
     fieldSelector: fields.filter(Boolean).join(",") || undefined,
   });
-  return { group, version, resource, scope };
+  // A Role can allow /api/v1/watch/namespaces/shop, whereas the same watch with a field selector needs a ClusterRole.
+  const watchPath = name && pathname.replace(/^\/*/, "/");
+  // A program that sets a timeout may expect a `connect` event that often.
+  const seconds = Number(parameters.get("timeoutSeconds"));
+  return { group, version, resource, watchPath, maxWatchSeconds: seconds > 0 ? seconds : undefined, scope };
 }

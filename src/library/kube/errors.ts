@@ -78,6 +78,11 @@ export function isTransient(thrown: unknown): thrown is ApiError {
   return thrown instanceof ApiError && (thrown.status === 0 || thrown.status === 429 || thrown.status >= 500);
 }
 
+/** The API server won't answer this request, although it may answer a similar one: it's forbidden, invalid or unsupported. */
+export function isRefused(thrown: unknown): boolean {
+  return thrown instanceof ApiError && [400, 403, 404, 405, 406, 422].includes(thrown.status);
+}
+
 /** The request that an error is about. */
 export interface Subject {
   /** The verb as RBAC names it: `list`, `watch`, `get`, `create`... */

@@ -18,6 +18,7 @@ export {
   isForbidden,
   isInvalid,
   isNotFound,
+  isRefused,
   isTooManyRequests,
   isTransient,
   isUnauthorized,

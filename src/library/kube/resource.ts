@@ -19,6 +19,10 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly read?: (json: Record<string, unknown>) => T;
   /** @internal Replaces `JSON.parse` for watch events. */
   readonly parseEvent?: (text: string) => unknown;
+  /** @internal Replaces the collection's path in watches. A permission can depend on which of the two is used. */
+  readonly watchPath?: string | undefined;
+  /** @internal No watch asks for a longer timeout. */
+  readonly maxWatchSeconds?: number | undefined;
   /** The API server supports protobuf. Only true for built-in types. */
   readonly protobuf: boolean;
   /** A cache is empty and counts as synced while the API server does not serve the type. */

@@ -41,7 +41,7 @@ export async function* watchEvents<T extends KubeObject>(
   const subject = subjectOf("watch", resource, { namespace: options.namespace });
   const response = await executor.open({
     method: "GET",
-    path: withQuery(collectionPath(resource, options.namespace), queryFor(resource, options)),
+    path: withQuery(resource.watchPath ?? collectionPath(resource, options.namespace), queryFor(resource, options)),
     subject,
     accept: acceptFor(resource, "watch"),
     pool: "watches",
@@ -66,7 +66,7 @@ function queryFor(resource: Resource, options: WatchOptions): Parameters<typeof 
     watch: true,
     allowWatchBookmarks: true,
     resourceVersion: options.resourceVersion || undefined,
-    timeoutSeconds: options.timeoutSeconds,
+    timeoutSeconds: Math.min(options.timeoutSeconds, resource.maxWatchSeconds ?? Number.POSITIVE_INFINITY),
     labelSelector: options.labelSelector,
     fieldSelector: options.fieldSelector,
     includeObject: watchesTables(resource) ? "None" : undefined,

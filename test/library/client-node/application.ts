@@ -55,7 +55,8 @@ export function batchOf(cluster: EmbeddedCluster, isRecorded = true): BatchV1Api
 }
 
 export function connectTo(transport: Transport): Connect {
-  return (env) => Promise.resolve({ client: new KubeClient({ transport, env }), close: () => Promise.resolve() });
+  return (env) =>
+    Promise.resolve({ client: new KubeClient({ transport, env }), address: () => "", close: () => Promise.resolve() });
 }
 
 /** Like our `makeInformer`. Without options, it takes those of its controller. */

@@ -183,6 +183,32 @@ describe("an informer", () => {
     expect([app.events.slice(3), app.lists]).toEqual([["delete a", "update b"], 1]);
   });
 
+  it("opens a new watch if it's started right after a stop, but not if it's running", async () => {
+    await using app = program();
+    await app.start();
+    cluster.faults.halfOpen();
+    create("a");
+    await app.start();
+    expect(app.events).toEqual([]);
+    await app.informer.stop();
+    await app.start();
+    expect([app.events, app.errors, app.lists]).toEqual([["add a"], [], 1]);
+  });
+
+  it.each([
+    ["is healthy, as often as its path asks", `${JOBS}?timeoutSeconds=60`, false, 61],
+    ["is replaced for lack of bookmarks", JOBS, true, 300],
+  ])("reports `connect` for a quiet watch that %s", async (_, path, withholds, seconds) => {
+    await using app = program(listJobs, path);
+    if (withholds) cluster.faults.withholdBookmarks(resources.jobs);
+    const times: number[] = [];
+    app.informer.on("connect", () => times.push(cluster.clock.now() / 1_000));
+    await app.start();
+    await advance(1_200);
+    const gaps = [...times.slice(1), cluster.clock.now() / 1_000].map((at, index) => at - (times[index] ?? 0));
+    expect(Math.max(...gaps)).toBeLessThanOrEqual(seconds);
+  });
+
   it("gives handlers the list function's own error, and a watch's statusCode", async () => {
     await using app = program();
     const fault = cluster.faults.failRequests({ match: { verb: "list" }, status: 403 });
@@ -194,7 +220,11 @@ describe("an informer", () => {
     cluster.faults.failRequests({ match: { verb: "watch" }, status: 500, times: 1 });
     create("a");
     await advance(60);
-    expect([app.errors.at(-1), app.events]).toMatchObject([{ statusCode: 500 }, ["add a"]]);
+    expect([app.errors.at(-1), app.events]).toMatchObject([
+      { statusCode: 500, message: "Internal Server Error" },
+      ["add a"],
+    ]);
+    expect(app.errors.at(-1)).not.toHaveProperty("code");
   });
 
   it.each<[string, (informer: ClientNodeInformer<V1Job>) => unknown]>([
@@ -302,6 +332,37 @@ describe("a list function", () => {
     expect(app.logged).toEqual(logged.map((pattern) => expect.stringMatching(pattern)));
   });
 
+  it.each([
+    [403, ["add a", "add b"]],
+    [500, []],
+  ])("that returns no version is used only if our own list is refused (%i)", async (status, events) => {
+    create("a");
+    const { items } = await listJobs();
+    await using app = program(() => Promise.resolve({ items }));
+    cluster.faults.failRequests({ match: { verb: "list" }, status });
+    await app.start();
+    // After a failed watch, the check of the API server's version is refused too.
+    cluster.faults.unreachable(true);
+    create("b");
+    await advance(10);
+    cluster.faults.unreachable(false);
+    await advance(900);
+    expect(app.events).toEqual(events);
+  });
+
+  it("that has left out objects is called again once our own list is refused", async () => {
+    create("a");
+    const { items } = await listJobs();
+    await using app = program(() => Promise.resolve({ items }));
+    await app.start();
+    cluster.faults.failRequests({ match: { verb: "list" }, status: 403 });
+    cluster.faults.dropNext(resources.jobs, 1);
+    create("b");
+    cluster.faults.expire(resources.jobs);
+    await advance(60);
+    expect([app.events, app.lists]).toEqual([["add a", "add b"], 2]);
+  });
+
   it("that swallows an error during a relist doesn't stop the informer", async () => {
     await using app = program(() => (app.lists > 1 ? Promise.resolve(undefined as never) : listJobs()));
     await app.start();
@@ -328,7 +389,7 @@ it.each([
   [
     "/api/v1/watch/namespaces/shop/pods/a",
     undefined,
-    { scope: { namespace: "shop", fieldSelector: "metadata.name=a" } },
+    { watchPath: "/api/v1/watch/namespaces/shop/pods/a", scope: { namespace: "shop", fieldSelector: "metadata.name=a" } },
   ],
 ])("the path %s is understood", (path, labelSelector, parsed) => {
   expect(parseWatchPath(path, labelSelector)).toMatchObject(parsed);

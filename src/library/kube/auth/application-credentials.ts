@@ -27,10 +27,11 @@ export function applicationCredentials(kubeConfig: AuthenticatingKubeConfig, ser
 
 async function read(kubeConfig: AuthenticatingKubeConfig, server: string): Promise<CurrentCredentials> {
   // Never send one cluster's credentials to another.
-  if (kubeConfig.getCurrentCluster()?.server !== server) {
-    const remedy = "create a new informer, and use one KubeConfig per cluster";
-    throw new TransportFailure("CredentialsUnavailable", "the KubeConfig has switched to another cluster", remedy);
-  }
+  const requireSameServer = (): void => {
+    if (kubeConfig.getCurrentCluster()?.server !== server)
+      throw new TransportFailure("ConnectionLost", "the KubeConfig has switched to another cluster", "");
+  };
+  requireSameServer();
   const options: HttpsOptions = { headers: {} };
   try {
     await (kubeConfig.applyToHTTPSOptions ?? kubeConfig.applytoHTTPSOptions)?.call(kubeConfig, options as never);
@@ -38,6 +39,7 @@ async function read(kubeConfig: AuthenticatingKubeConfig, server: string): Promi
     const remedy = "check the user in the kubeconfig, and its authenticator";
     throw new TransportFailure("CredentialsUnavailable", `no credentials: ${problemOf(thrown)}`, remedy);
   }
+  requireSameServer();
   const { ca, cert, key, pfx, passphrase, servername, rejectUnauthorized, auth } = options;
   const tls: TlsOptions = omitUndefined({ ca, cert, key, pfx, passphrase, servername, rejectUnauthorized });
   const headers: Record<string, string | string[]> = {};
