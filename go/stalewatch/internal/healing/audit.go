@@ -101,6 +101,31 @@ func (a *audit) runIfDue(ctx context.Context, quiet time.Duration, now time.Time
 	}()
 }
 
+// nextAt returns when the next audit or check may be due. While one is running, that is now, so that the watch acts on
+// its result with the next tick.
+func (a *audit) nextAt(quiet time.Duration, now time.Time) time.Time {
+	if a.isRunning.Swap(true) {
+		return now
+	}
+	defer a.isRunning.Store(false)
+	watched := a.informer.Progress.current()
+	if watched.lists != a.lists {
+		return now
+	}
+	checkAt := later(watched.movedAt, a.checkedAt).Add(quiet)
+	if a.every() > 0 && a.dueAt.Before(checkAt) {
+		return a.dueAt
+	}
+	return checkAt
+}
+
+func later(one, other time.Time) time.Time {
+	if other.After(one) {
+		return other
+	}
+	return one
+}
+
 // plan returns nil if nothing is due.
 func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
 	watched := a.informer.Progress.current()
@@ -319,7 +344,9 @@ func (a *audit) Settles(doubtedAt, now clock.Moment) bool {
 	if verified := a.verifiedAt.Load(); verified != nil && clock.Of(*verified) > doubtedAt {
 		return true
 	}
-	a.isWanted.Store(true)
+	if !a.isWanted.Swap(true) {
+		a.informer.hurry()
+	}
 	return false
 }
 

@@ -3,7 +3,7 @@
 package healing
 
 import (
-	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -24,7 +24,8 @@ func init() {
 // runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in
 // several namespaces, or also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
 func runningCaches(yield func(*Informer, []string) bool) {
-	taken := map[[4]string]bool{}
+	// taken has, for each set of labels in use, how many informers have asked for it.
+	taken := map[[4]string]int{}
 	for _, each := range AllInformers.List() {
 		scope := each.Scope.Load()
 		// A stopped informer would look like a dead watch until its next poll.
@@ -32,10 +33,11 @@ func runningCaches(yield func(*Informer, []string) bool) {
 			continue
 		}
 		labels := [4]string{each.Group.Name, scope.Group, scope.Version, scope.Resource}
-		for number := 2; taken[labels]; number++ {
-			labels[0] = fmt.Sprintf("%s-%d", each.Group.Name, number)
+		for wanted := labels; taken[labels] > 0; {
+			taken[wanted]++
+			labels[0] = wanted[0] + "-" + strconv.Itoa(taken[wanted])
 		}
-		taken[labels] = true
+		taken[labels] = 1
 		if !yield(each, labels[:]) {
 			return
 		}

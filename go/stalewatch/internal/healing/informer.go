@@ -67,6 +67,8 @@ type Informer struct {
 	storeLock     locks.Foreign
 	// Objects is the size of the store, counted from its events so that a scrape needn't list it.
 	Objects atomic.Int64
+	// wakeWatch is nil before the first watch.
+	wakeWatch atomic.Pointer[func()]
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
@@ -321,6 +323,13 @@ func (i *Informer) NoteRemoval(object metav1.Object) {
 	i.removals[key] = Removal{Uid: object.GetUID(), Version: apiserver.VersionOf(object)}
 	i.mu.Unlock()
 	i.Writes.NoteRemoved(object)
+}
+
+// hurry makes the current watch tick now.
+func (i *Informer) hurry() {
+	if wake := i.wakeWatch.Load(); wake != nil {
+		(*wake)()
+	}
 }
 
 // Logger names the informer in each line.

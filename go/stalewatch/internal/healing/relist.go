@@ -62,6 +62,13 @@ func (p *progress) isBehind() bool {
 	return !p.behindSince.IsZero()
 }
 
+// hasProof is true from an audit's evidence that the cache is stale until that is over.
+func (p *progress) hasProof() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.isRewound || p.hasLostEvents || !p.behindSince.IsZero()
+}
+
 func (p *progress) awaitsList() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -86,7 +86,10 @@ type replacement struct {
 func (s *observedSource) renew(ctx context.Context, options metav1.ListOptions) *renewal {
 	started := &renewal{source: s, timing: s.informer.Group.Timing, options: options, result: make(chan replacement, 1)}
 	ctx, started.cancel = context.WithCancel(ctx)
-	go func() { started.result <- started.run(ctx) }()
+	go func() {
+		started.result <- started.run(ctx)
+		s.informer.hurry()
+	}()
 	return started
 }
 

@@ -22,9 +22,6 @@ import (
 // ErrNoWatchList makes client-go send a plain list.
 var ErrNoWatchList = apierrors.NewBadRequest("Stalewatch asks for a plain list, because a streamed one has failed")
 
-// idleTicks is how many ticks the watch of an idle informer may sleep through, and so how late its audit may be.
-const idleTicks = 5
-
 // observedWatch is what client-go takes for one watch. It passes on the events of a request, and learns from them
 // whether that works. A renewal can swap the request for another. When the channel closes, client-go opens the next
 // watch at the last version.
@@ -159,6 +156,7 @@ func (w *observedWatch) forward(ctx context.Context) {
 		default:
 		}
 	}
+	w.informer.wakeWatch.Store(&wake)
 	ticker := time.AfterFunc(w.timing.Tick, wake)
 	defer ticker.Stop()
 	defer context.AfterFunc(ctx, wake)()
@@ -186,18 +184,21 @@ func (w *observedWatch) forward(ctx context.Context) {
 	}
 }
 
-// untilNextTick lets the watch of an idle informer tick less often, except just before and after the start of a
-// renewal, which is when a frozen watch gets replaced.
+// untilNextTick lets the watch of an idle informer sleep until something is due. A renewal that ends, and a write that
+// asks for an audit, wake it sooner.
 func (w *observedWatch) untilNextTick(now time.Time) time.Duration {
-	slowTick := idleTicks * w.timing.Tick
-	renewsAt := w.movedAt.Add(w.quiet)
-	if w.nextRenewalAt.After(renewsAt) {
-		renewsAt = w.nextRenewalAt
-	}
-	if !w.informer.Poller.isIdle.Load() || now.Sub(renewsAt).Abs() < slowTick {
+	if !w.informer.Poller.isIdle.Load() || w.informer.Progress.hasProof() {
 		return clock.UntilTick(w.timing.Tick)
 	}
-	return clock.UntilTick(slowTick)
+	sleep := clock.UntilTick(idlePolls * w.timing.Tick)
+	quietAt := w.movedAt.Add(w.quiet)
+	for _, dueAt := range []time.Time{quietAt, w.nextRenewalAt, w.overdueAt(), w.informer.Audit.nextAt(w.quiet, now)} {
+		// What has only just become due may have had to wait for this tick.
+		if left := max(0, dueAt.Sub(now)); now.Sub(dueAt) < w.timing.Settle {
+			sleep = min(sleep, left+clock.UntilTickAfter(w.timing.Tick, left))
+		}
+	}
+	return sleep
 }
 
 func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
@@ -420,9 +421,13 @@ func (w *observedWatch) isExpired() bool {
 
 // isOverdue is true for a silent watch that has outlived its timeout, although no renewal has found a better one.
 func (w *observedWatch) isOverdue(now time.Time) bool {
+	return w.request.timeout > 0 && !now.Before(w.overdueAt()) && now.Sub(w.movedAt) >= w.timing.Grace
+}
+
+func (w *observedWatch) overdueAt() time.Time {
 	limit := w.request.timeout + w.timing.Grace
 	if !w.isExpired() {
 		limit += w.timing.Patience
 	}
-	return w.request.timeout > 0 && now.Sub(w.openedAt) >= limit && now.Sub(w.movedAt) >= w.timing.Grace
+	return w.openedAt.Add(limit)
 }

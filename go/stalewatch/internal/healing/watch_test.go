@@ -90,3 +90,51 @@ func TestAnInformerThatTakesNoEventsHasStopped(t *testing.T) {
 	requireReason(t, source.informer, later, cachestate.ReasonStopped)
 	o.Eventually("the request has ended", events.IsStopped)
 }
+
+func TestAnIdleWatchSleepsOnlyUntilSomethingIsDue(t *testing.T) {
+	now := time.Now()
+	const soon = 3 * time.Hour
+	for name, each := range map[string]struct {
+		prepare func(*observedWatch)
+		// ticks is the longest allowed sleep, or 0 for a long one.
+		ticks time.Duration
+	}{
+		"nothing":                  {func(*observedWatch) {}, 0},
+		"an audit that is off":     {func(w *observedWatch) { w.informer.Audit.dueAt, w.informer.Group.AuditEvery = now, 0 }, 0},
+		"a renewal long ago":       {func(w *observedWatch) { w.nextRenewalAt = now.Add(-time.Hour) }, 0},
+		"a busy informer":          {func(w *observedWatch) { w.informer.Poller.isIdle.Store(false) }, 1},
+		"a running audit":          {func(w *observedWatch) { w.informer.Audit.isRunning.Store(true) }, 1},
+		"a new list":               {func(w *observedWatch) { w.informer.Progress.EndList("20", now) }, 1},
+		"a rewind":                 {func(w *observedWatch) { w.informer.Progress.isRewound = true }, 1},
+		"a lost event":             {func(w *observedWatch) { w.informer.Progress.hasLostEvents = true }, 1},
+		"a missing change":         {func(w *observedWatch) { w.informer.Progress.behindSince = now }, 1},
+		"the first renewal":        {func(w *observedWatch) { w.movedAt = now.Add(soon - w.quiet) }, 4},
+		"another renewal":          {func(w *observedWatch) { w.nextRenewalAt = now.Add(soon) }, 4},
+		"the end of its timeout":   {func(w *observedWatch) { w.request.timeout = soon - w.timing.Grace - w.timing.Patience }, 4},
+		"an audit":                 {func(w *observedWatch) { w.informer.Audit.dueAt = now.Add(soon) }, 4},
+		"the check of a quiet one": {func(w *observedWatch) { w.informer.Progress.movedAt = now.Add(soon - w.quiet) }, 4},
+	} {
+		// Ticks are aligned to the start of the process, which is a moment ago at this scale.
+		planned := idleSource(now, nil).planWatch(metav1.ListOptions{}, now)
+		planned.timing.Tick, planned.quiet, planned.request.timeout = time.Hour, 80*time.Hour, 400*time.Hour
+		planned.informer.Group.AuditEvery = 600 * time.Hour
+		planned.informer.Poller.isIdle.Store(true)
+		planned.informer.Audit.plan(time.Hour, now)
+		each.prepare(planned)
+		if sleep := planned.untilNextTick(now); (each.ticks == 0 && sleep < 20*time.Hour) || (each.ticks > 0 && sleep > each.ticks*time.Hour) {
+			t.Errorf("with %s, it sleeps for %v", name, sleep)
+		}
+	}
+}
+
+func TestADoubtedWriteAndAnEndedRenewalWakeTheWatch(t *testing.T) {
+	source := idleSource(time.Now(), watch.NewFake())
+	woken := make(chan bool, 2)
+	wake := func() { woken <- true }
+	source.informer.wakeWatch.Store(&wake)
+	source.informer.Group.AuditEvery = defaultAuditEvery
+	source.informer.Audit.Settles(1, 2)
+	testkit.Receive(t, woken)
+	source.renew(t.Context(), metav1.ListOptions{}).cancel()
+	testkit.Receive(t, woken)
+}
