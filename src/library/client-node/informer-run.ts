@@ -32,6 +32,8 @@ export interface InformerTarget {
   readonly connect: Connect;
   /** Without it, the client lists. */
   readonly list?: ApplicationList;
+  /** Whether a failed first list rejects `start` instead of being an `error` event, as in client-node 0.x. */
+  readonly rejectsFailedStart?: boolean;
 }
 
 export interface InformerRunOptions extends InformerTarget, Pick<MakeInformerOptions, "program" | "auditEvery"> {
@@ -92,7 +94,7 @@ export class InformerRun {
     return this.#failed.signal;
   }
 
-  /** Resolves once the handlers have the first list, a request has failed, or the run has ended. Rejects with the reason of `failed`. */
+  /** Resolves once the handlers have the first list, a request has failed, or the run has ended. Rejects with the reason of `failed`, and see `rejectsFailedStart`. */
   whenAttempted(): Promise<void> {
     return this.#hasSynced ? Promise.resolve() : (this.#attempt ??= Promise.withResolvers()).promise;
   }
@@ -156,7 +158,11 @@ export class InformerRun {
     return cache;
   }
 
-  async *#list(cache: Informer, connection: InformerConnection, signal: AbortSignal): AsyncIterable<ListPage<KubeObject>> {
+  async *#list(
+    cache: Informer,
+    connection: InformerConnection,
+    signal: AbortSignal,
+  ): AsyncIterable<ListPage<KubeObject>> {
     const { resource, scope, list, resumes, env } = this.#options;
     this.#connecting();
     const address = connection.address();
@@ -221,8 +227,10 @@ export class InformerRun {
     const wasOpen = this.#connection === "open";
     this.#connection = "interrupted";
     if (thrown === undefined || wasOpen || isExpired(thrown) || isVersionTooLarge(thrown)) return;
+    const rejected = this.#options.rejectsFailedStart ? this.#attempt : undefined;
+    rejected?.reject(applicationError(thrown));
     this.#endAttempt();
-    if (isReported(thrown)) this.#options.emit("error", applicationError(thrown));
+    if (!rejected && isReported(thrown)) this.#options.emit("error", applicationError(thrown));
   }
 
   #endAttempt(): void {

@@ -58,7 +58,10 @@ export function makeInformer<T extends ListedObject = InformerObject>(
   requireKnownOptions(options, known, { code: "BAD_ARGUMENTS", owner: `makeInformer for ${path}` });
   auditEveryMsOf(options.auditEvery, "BAD_ARGUMENTS");
   const connect = connectAsApplication(kubeConfig);
-  return new HealingInformer<T>({ ...targetOfPath(path, list, labelSelector, fieldSelector), connect }, options);
+  // Only the `KubeConfig` of client-node 0.x has this method.
+  const rejectsFailedStart = "applyToRequest" in kubeConfig;
+  const target = { ...targetOfPath(path, list, labelSelector, fieldSelector), connect, rejectsFailedStart };
+  return new HealingInformer<T>(target, options);
 }
 
 /** A path names no kind, and may not show whether its type has namespaces. The resource learns both from its objects. */

@@ -3,7 +3,8 @@ import { applicationError, isReported } from "../../../src/library/client-node/a
 import { requestError } from "../../../src/library/kube/errors.ts";
 import { describeFailure, TransportFailure } from "../../../src/library/kube/transport/failure.ts";
 
-const failed = (failure: TransportFailure): unknown => requestError(failure, { verb: "watch", name: "pods" }, undefined);
+const failed = (failure: TransportFailure): unknown =>
+  requestError(failure, { verb: "watch", name: "pods" }, undefined);
 
 it.each(["ECONNREFUSED", "ECONNRESET", "UND_ERR_CONNECT_TIMEOUT"])("a network error keeps its code %s", (code) => {
   const cause = Object.assign(new Error("failed"), { code });

@@ -1,4 +1,4 @@
-// Informers whose KubeConfig is reloaded with another address. The servers are real, because the address picks the socket.
+// What an informer takes from its KubeConfig. The servers are real, because the address picks the socket.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -41,7 +41,8 @@ it.each([
   const informer = makeInformer(kubeConfig, "/api/v1/configmaps", list, undefined, { env: { log: noopLog } });
   onTestFinished(() => informer.stop());
   const events: string[] = [];
-  for (const verb of ["add", "delete"] as const) informer.on(verb, (one) => events.push(`${verb} ${one.metadata.name}`));
+  for (const verb of ["add", "delete"] as const)
+    informer.on(verb, (one) => events.push(`${verb} ${one.metadata.name}`));
   informer.on("error", (error) => events.push(String(error)));
   await Promise.all([informer.start(), first.watched()]);
 
@@ -50,5 +51,26 @@ it.each([
   if (waits) await setImmediate();
   await Promise.all([informer.start(), second.watched()]);
   expect(events.toSorted()).toEqual(["add first", "add second", "delete first"]);
-  expect([first.watches, second.watches]).toEqual([[{ version: "5", token: "first" }], [{ version: "9", token: "second" }]]);
+  expect([first.watches, second.watches]).toEqual([
+    [{ version: "5", token: "first" }],
+    [{ version: "9", token: "second" }],
+  ]);
+});
+
+it.each([
+  ["0.x rejects start", { applyToRequest() {} }, ["rejected: denied"]],
+  ["1 and 2 report an error", {}, ["error: denied", "resolved"]],
+])("if the first list fails, client-node %s, and so do we", async (_, ofVersion, expected) => {
+  const { address } = await serve("first", "5");
+  const kubeConfig = { getCurrentCluster: () => ({ server: address }), ...ofVersion };
+  const list = () => Promise.reject(new Error("denied"));
+  const informer = makeInformer(kubeConfig, "/api/v1/configmaps", list, undefined, { env: { log: noopLog } });
+  onTestFinished(() => informer.stop());
+  const events: string[] = [];
+  informer.on("error", (error) => events.push(`error: ${(error as Error).message}`));
+  await informer.start().then(
+    () => events.push("resolved"),
+    (error: Error) => events.push(`rejected: ${error.message}`),
+  );
+  expect(events).toEqual(expected);
 });

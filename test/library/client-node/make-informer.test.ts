@@ -389,7 +389,10 @@ it.each([
   [
     "/api/v1/watch/namespaces/shop/pods/a",
     undefined,
-    { watchPath: "/api/v1/watch/namespaces/shop/pods/a", scope: { namespace: "shop", fieldSelector: "metadata.name=a" } },
+    {
+      watchPath: "/api/v1/watch/namespaces/shop/pods/a",
+      scope: { namespace: "shop", fieldSelector: "metadata.name=a" },
+    },
   ],
 ])("the path %s is understood", (path, labelSelector, parsed) => {
   expect(parseWatchPath(path, labelSelector)).toMatchObject(parsed);
