@@ -1,4 +1,4 @@
-# The linters of a new Kubebuilder project, because users lint their copy of this package with them.
+# The linters of a new Kubebuilder project, because users lint their copy of this module with them.
 version: "2"
 linters:
   default: none

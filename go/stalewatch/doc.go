@@ -18,22 +18,12 @@
 // Create a further cache with [NewCache], and another cluster with [NewCluster]. [LivenessCheck] lets the kubelet
 // restart a controller that is stuck.
 //
-// A program that uses client-go without a manager wraps its rest.Config with [WrapConfig] instead, which makes all of
-// its informers heal. [GateQueue] and [NewInformer] add the gate to its own work queue.
-//
 // Pass the context of the reconcile to each write: it tells the package which object must wait.
 //
-// To read the source, follow a write. transport.go sees its response, and write.go finds out what it has done.
-// source.go and scope.go know which informers must receive it. Each has a table, own_writes.go, in which the write goes
-// through the states of own_write.go. queue.go and hold.go keep the object from the workers, and staleness.go reports
-// how far the cache is behind. covered_cache.go sees each read, and overlay.go corrects it with the responses. Where a
-// response doesn't tell the result, lookup.go asks the API server, or read_wait.go makes the read wait.
+// A program that uses client-go without a manager imports the clientgo package instead.
 //
-// Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
-// progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,
-// state.go decides whether the cache is stale, and relist.go whether to list. poll.go finds what no event tells.
-// relay.go feeds the same code from the HTTP requests of an informer that the package hasn't created.
+// This package only adapts controller-runtime. The work happens in the internal packages, and coverage is the one that
+// puts them together, so start reading there.
 //
-// Depend on the module with a replace directive, or copy this folder into a program, together with the file LICENSE.
-// [Version] names the release of Stalewatch that it comes from.
+// [Version] names the release of Stalewatch that the module comes from.
 package stalewatch

@@ -85,7 +85,9 @@ func (s Settings) policy(logger logr.Logger) (coverage.Policy, error) {
 	return chosen, err
 }
 
-func newManager(name string, config *rest.Config, options manager.Options, with coverage.Policy) (manager.Manager, error) {
+func newManager(
+	name string, config *rest.Config, options manager.Options, with coverage.Policy,
+) (manager.Manager, error) {
 	options.Cache.Scheme = cmp.Or(options.Cache.Scheme, options.Scheme)
 	cluster, config, err := cover(name, config, &options.Cache, with, nil)
 	if err != nil {

@@ -15,7 +15,7 @@ KUBEBUILDER_ASSETS="$("$scripts/install-kubernetes.sh")"
 export TEST_ASSET_ETCD KUBEBUILDER_ASSETS
 # Code without optimization compiles faster, and with the same flags both commands share it.
 flags=(-race -gcflags='all=-N -l -dwarf=false')
-go test "${flags[@]}" -vet=off -count=1 .
+go test "${flags[@]}" -vet=off -count=1 . ./clientgo ./internal/...
 go vet "${flags[@]}" ./...
 # With the same flags, the linter reuses what was compiled. Its configuration needs the Git history.
-GOFLAGS="-race '${flags[1]}'" "${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin/golangci-lint" run .
+GOFLAGS="-race '${flags[1]}'" "${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin/golangci-lint" run . ./clientgo ./internal/...

@@ -51,6 +51,13 @@ export const GO_ONLY: readonly MetricDefinition[] = [
     stability: "ALPHA",
   },
   {
+    name: "stalewatch_informers",
+    type: "gauge",
+    help: "Number of running informers, by whether their watches heal.",
+    labels: { name: "open", covered: ["true", "false"] },
+    stability: "ALPHA",
+  },
+  {
     name: "stalewatch_stale_sync_timeouts_total",
     type: "counter",
     help: "Total writes whose wait has reached its limit, by whether the cache must receive them.",

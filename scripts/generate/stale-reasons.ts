@@ -1,17 +1,17 @@
 import { adviceFor } from "../../src/alerting/stale-reasons.ts";
 import { ADVICE, remedyOf, STALE_REASONS, type StaleReason } from "../../src/library/cache/index.ts";
 
-/** Returns go/stalewatch/remedies.go. */
+/** Returns go/stalewatch/internal/cachestate/remedies.go. */
 export function goRemediesFile(): string {
   const cases = STALE_REASONS.map((reason) => `\tcase "${reason}":\n\t\treturn ${JSON.stringify(remedyOf(reason))}\n`);
   return `// SPDX-License-Identifier: Apache-2.0
 
 // Code generated from src/library/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
 
-package stalewatch
+package cachestate
 
-// remedyOf returns the remedy in the log line "Cache is stale".
-func remedyOf(reason string) string {
+// RemedyOf returns the remedy in the log line "Cache is stale".
+func RemedyOf(reason string) string {
 \tswitch reason {
 ${cases.join("")}\t}
 \treturn ""

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -39,20 +39,26 @@ test("the guide names the two versions of controller-runtime that are tested", (
   expect(read("docs/go.md")).toContain(`tested with controller-runtime ${oldest} and ${newest}.`);
 });
 
-test("the guide's commands copy the package, its license and its version into a project without internal/", () => {
+test("the guide's commands copy the module, with its license and its version, under the project's own import path", () => {
   const parent = mkdtempSync(join(tmpdir(), "stalewatch-go-copy-"));
   onTestFinished(() => rmSync(parent, { recursive: true }));
   const project = join(parent, "operator");
   mkdirSync(project);
   symlinkSync(resolve("."), join(parent, "stalewatch"));
   const commands = codeBlocks(read("docs/go.md")).find(({ text }) => text.startsWith("mkdir"))?.text ?? "";
-  execFileSync("sh", ["-ec", commands.replace("go mod tidy", "")], { cwd: project });
+  execFileSync("sh", ["-ec", `go() { echo example.test/operator; }\n${commands}`], { cwd: project });
 
   const copy = join(project, "internal/stalewatch");
-  const sources = readdirSync("go/stalewatch").filter((file) => /(?<!_test)\.go$/.test(file));
-  expect(readdirSync(copy).toSorted()).toEqual([...sources, "LICENSE"].toSorted());
+  const sources = globSync("**/*.go", { cwd: "go/stalewatch" }).filter((file) => !/_test\.go$|testkit/.test(file));
+  const copied = globSync("**/*", { cwd: copy }).filter((file) => statSync(join(copy, file)).isFile());
+  expect(copied.toSorted()).toEqual([...sources, "LICENSE"].toSorted());
+  for (const file of sources) {
+    const original = read(`go/stalewatch/${file}`);
+    expect(original).toMatch(/^\/\/ SPDX-License-Identifier: Apache-2.0\n/);
+    const expected = original.replaceAll("stalewatch.dev/go/", "example.test/operator/internal/");
+    expect(readFileSync(join(copy, file), "utf8")).toBe(expected);
+  }
   expect(read("go/stalewatch/LICENSE")).toBe(read("LICENSE"));
-  const header = "// SPDX-License-Identifier: Apache-2.0\n";
-  expect(sources.filter((file) => !read(`go/stalewatch/${file}`).startsWith(header))).toEqual([]);
-  expect(read("go/stalewatch/version.go")).toContain(`const Version = "${JSON.parse(read("package.json")).version}"`);
+  const { version } = JSON.parse(read("package.json"));
+  expect(read("go/stalewatch/internal/telemetry/release.go")).toContain(`const Version = "${version}"`);
 });

@@ -31,7 +31,7 @@ export function reconcileLimitMs(options: LivenessOptions): number {
 }
 
 /**
- * Fails only if a restart is the remedy. go/stalewatch/liveness.go follows the same rules, and has more to look for: here, a frozen watch
+ * Fails only if a restart is the remedy. go/stalewatch/internal/healing/liveness.go follows the same rules, and has more to look for: here, a frozen watch
  * is always replaced by one that works, and a blocked handler or store blocks the whole process, so that the probe times out by itself.
  *
  * That leaves a reconcile that never ends. But an API server outage hangs the reconciles of every operator at once, and restarting them

@@ -1,6 +1,6 @@
 // Chooses one sync period for all controllers in a process, because they share that setting. If one needs an hour and
 // another would be fine with ten minutes, both get an hour, unless that exceeds the other's upper limit.
-// go/stalewatch/resync_advice.go and the Sync period dashboard follow the same rule.
+// go/stalewatch/internal/syncperiod/advice.go and the Sync period dashboard follow the same rule.
 import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./report.ts";
 import { LONGEST_SHARE, type RatedPeriod, repairLimitSeconds } from "./period.ts";

@@ -47,7 +47,7 @@ async function build(module: string, path: string, variable: string, edit?: (fol
 
   const guide = codeBlocks(read("docs/client-go.md")).find(({ language }) => language === "diff");
   const line = /^\+(.*)/m.exec(guide?.text ?? "")?.[1]?.replaceAll(/\bconfig\b/g, variable);
-  const imports = '"github.com/prometheus/client_golang/prometheus"\n"stalewatch.dev/go/stalewatch"';
+  const imports = '"github.com/prometheus/client_golang/prometheus"\n"stalewatch.dev/go/stalewatch/clientgo"';
   const source = readFileSync(join(folder, "main.go"), "utf8")
     .replace("import (", `import (\n${imports}`)
     .replace(/^.*kubernetes\.NewForConfig\(/m, `${line}\n$&`);

@@ -72,7 +72,8 @@ func (g *Gate[request]) startSpan(
 	}
 	if state.previous.Is(telemetry.LinkRetry) {
 		count := attribute.Int("stalewatch.retry.count", state.retries.failures)
-		recordWait(ctx, "wait for retry", state.previous.EndedAt, earliest, identity, telemetry.WaitReason.String("backoff"), count)
+		recordWait(ctx, "wait for retry", state.previous.EndedAt, earliest,
+			identity, telemetry.WaitReason.String("backoff"), count)
 	}
 	recordWait(ctx, "wait in queue", earliest, now, identity, telemetry.WaitReason.String("queue"))
 	return ctx, span

@@ -153,7 +153,9 @@ func (g *Gate[request]) Run(
 
 	ctx, span, begun := g.begin(ctx, req)
 	defer span.End()
-	current := &ownwrites.Run{Context: ctx, Controller: g.Name, Origins: &g.Causes.Origins, IsMeasureOnly: g.framework.IsMeasureOnly()}
+	current := &ownwrites.Run{
+		Context: ctx, Controller: g.Name, Origins: &g.Causes.Origins, IsMeasureOnly: g.framework.IsMeasureOnly(),
+	}
 	if span.IsRecording() {
 		current.Request = req
 	}

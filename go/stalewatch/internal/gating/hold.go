@@ -56,7 +56,8 @@ func (g *Gate[request]) hold(ctx context.Context, req request, priority int) (hi
 	ctx, span := g.startSpan(ctx, req, state, clock.Now())
 	defer span.End()
 	for _, resource := range state.startWaits(ctx, telemetry.IdentityOf(g.Name, req)) {
-		telemetry.CountWithExemplar(telemetry.Skips.WithLabelValues(g.Name, resource.Group, resource.Resource), span.SpanContext())
+		skips := telemetry.Skips.WithLabelValues(g.Name, resource.Group, resource.Resource)
+		telemetry.CountWithExemplar(skips, span.SpanContext())
 	}
 	g.outcomes.record(span, outcomeSkipped, nil)
 	state.previous = telemetry.NewPredecessor(span, telemetry.LinkSkip, 0)
@@ -93,7 +94,8 @@ func (g *Gate[request]) release(req request) {
 	now := time.Now()
 	state.missing = slices.DeleteFunc(state.missing, func(row *ownwrites.Row) bool { return row.HoldsFor(now) <= 0 })
 	for resource, wait := range state.waits {
-		if !slices.ContainsFunc(state.missing, func(row *ownwrites.Row) bool { return row.Scope.GroupResource() == resource }) {
+		isOfResource := func(row *ownwrites.Row) bool { return row.Scope.GroupResource() == resource }
+		if !slices.ContainsFunc(state.missing, isOfResource) {
 			delete(state.waits, resource)
 			histogram := telemetry.WaitSeconds.WithLabelValues(g.Name, resource.Group, resource.Resource)
 			telemetry.ObserveWithExemplar(histogram, now.Sub(wait.since), wait.span.SpanContext())

@@ -74,7 +74,8 @@ func retireConnection(request *http.Request, next http.RoundTripper) {
 func (c *Call) RoundTrip(request *http.Request, through *Group, next http.RoundTripper) (*http.Response, error) {
 	sender := c.informer
 	// An informer that keeps no scope is not followed, which observeCall logs.
-	if scope, err := apiserver.ParseScope(request.URL, through.PathPrefix); err == nil && request.URL.Host == through.Host {
+	scope, err := apiserver.ParseScope(request.URL, through.PathPrefix)
+	if err == nil && request.URL.Host == through.Host {
 		if isFirst := sender.Scope.Swap(scope) == nil; isFirst {
 			through.createCacheSeries(scope)
 			sender.OnScope()

@@ -90,7 +90,8 @@ func collectAudits(out chan<- prometheus.Metric) {
 			out <- telemetry.GaugeValue(telemetry.VerifiedAt, float64(at.UnixMilli())/1000, labels...)
 		}
 		if each.Audit.every() > 0 {
-			out <- telemetry.GaugeValue(telemetry.Unverified, oneIf(each.Audit.isUnverified.Load() || each.isUnordered.Load()), labels...)
+			isUnverified := each.Audit.isUnverified.Load() || each.isUnordered.Load()
+			out <- telemetry.GaugeValue(telemetry.Unverified, oneIf(isUnverified), labels...)
 		}
 	}
 }

@@ -77,7 +77,9 @@ func NewGroup(name string, config *rest.Config, with Policy) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	created := &Group{Policy: with, Name: name, server: server, Host: server.Host, PathPrefix: strings.TrimSuffix(server.Path, "/")}
+	created := &Group{
+		Policy: with, Name: name, server: server, Host: server.Host, PathPrefix: strings.TrimSuffix(server.Path, "/"),
+	}
 	created.Lifetime, created.end = context.WithCancel(context.Background())
 	return created, nil
 }

@@ -320,7 +320,7 @@ func (i *Informer) NoteRemoval(object metav1.Object) {
 	if i.removals == nil {
 		i.removals = map[string]Removal{}
 	}
-	i.removals[key] = Removal{Uid: object.GetUID(), Version: apiserver.VersionOf(object)}
+	i.removals[key] = Removal{UID: object.GetUID(), Version: apiserver.VersionOf(object)}
 	i.mu.Unlock()
 	i.Writes.NoteRemoved(object)
 }

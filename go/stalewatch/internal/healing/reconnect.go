@@ -28,7 +28,9 @@ func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.Li
 	if ctx.Done() == nil && !s.informer.Group.HasManager {
 		return s.OpenWatch(ctx, options)
 	}
-	backoff := utilwait.Backoff{Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt}
+	backoff := utilwait.Backoff{
+		Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt,
+	}
 	if ctx.Done() == nil {
 		backoff.Cap = maxDelayWithoutContext
 	}

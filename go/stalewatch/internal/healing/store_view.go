@@ -26,7 +26,7 @@ type CacheView struct {
 
 // Removal is the event with which an object has left a store.
 type Removal struct {
-	Uid     types.UID
+	UID     types.UID
 	Version uint64
 }
 

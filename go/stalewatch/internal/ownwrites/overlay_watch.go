@@ -52,7 +52,8 @@ func (o *overlay) NoteEvent(kind watch.EventType, object metav1.Object, from *ap
 		o.listing.add(object)
 		return
 	}
-	deleted := deletion{key: apiserver.KeyOf(object), Removal: healing.Removal{Uid: object.GetUID(), Version: apiserver.VersionOf(object)}}
+	removal := healing.Removal{UID: object.GetUID(), Version: apiserver.VersionOf(object)}
+	deleted := deletion{key: apiserver.KeyOf(object), Removal: removal}
 	deleted.isFinal = from != nil && from.AlwaysHolds(deleted.key)
 	if isListing && o.listing != nil {
 		delete(o.listing.objects, deleted.key)
@@ -73,7 +74,7 @@ func (o *overlay) applyDeletion(deleted deletion) {
 	}
 	// From now on the version hides the object, unless the event merely repeats the object's last one.
 	if deleted.isFinal && deleted.Version != e.version {
-		e.gone = slices.DeleteFunc(slices.Clone(e.gone), func(uid types.UID) bool { return uid == deleted.Uid })
+		e.gone = slices.DeleteFunc(slices.Clone(e.gone), func(uid types.UID) bool { return uid == deleted.UID })
 	}
 	e.emptyAt(deleted.Version)
 	o.put(deleted.key, e)

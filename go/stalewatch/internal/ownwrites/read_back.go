@@ -36,7 +36,8 @@ func (t *table) readBack(of batch) {
 		return page.Metadata, len(page.Items), err
 	})
 	if err != nil && !t.informer.Group.OfManager().HasEnded() {
-		t.informer.Logger().Info("Cannot read a write back, so reads lack it for now", "reason", cachestate.FailureOf(err).Reason)
+		t.informer.Logger().Info("Cannot read a write back, so reads lack it for now",
+			"reason", cachestate.FailureOf(err).Reason)
 	}
 	isShown := map[string]bool{}
 	for key, listed := range found {
@@ -66,7 +67,9 @@ func (t *table) parseListed(item map[string]json.RawMessage) (write, error) {
 	item["apiVersion"], _ = json.Marshal(object.APIVersion)
 	item["kind"], _ = json.Marshal(object.Kind)
 	body, err := json.Marshal(item)
-	return write{key: apiserver.KeyOf(object), version: apiserver.VersionOf(object), object: object, body: body, isListed: true}, err
+	return write{
+		key: apiserver.KeyOf(object), version: apiserver.VersionOf(object), object: object, body: body, isListed: true,
+	}, err
 }
 
 // overlayListed returns true if reads show what a list at head has under the key.

@@ -14,7 +14,9 @@ import (
 )
 
 // Get makes a cached Get include the process's writes. read gets the key from the cache.
-func (k *Tracker) Get(ctx context.Context, key types.NamespacedName, into apiserver.Object, read func(apiserver.Object) error) error {
+func (k *Tracker) Get(
+	ctx context.Context, key types.NamespacedName, into apiserver.Object, read func(apiserver.Object) error,
+) error {
 	k.noteRead(into)
 	from := k.lagging(ctx, into)
 	if from == nil {

@@ -39,7 +39,7 @@ const (
 	writeSeen
 )
 
-// Row is a write as one informer sees it, and a row of that informer's table (own_writes.go).
+// Row is a write as one informer sees it, and a row of that informer's table (table.go).
 type Row struct {
 	write
 	table *table
@@ -145,14 +145,15 @@ func (w *Row) isShownBy(view healing.CacheView) bool {
 	if w.isUnknown || view.IsBlocked {
 		return false
 	}
-	isRemoved := w.isDeletion && mayBeSame(view.Removed.Uid, w.uid) &&
+	isRemoved := w.isDeletion && mayBeSame(view.Removed.UID, w.uid) &&
 		view.Removed.Version > w.after && view.Removed.Version >= w.version
 	switch cached := view.Cached; {
 	case cached == nil && w.isUnseen:
 		return isRemoved
 	case cached == nil:
 		return !w.isSelected || view.Reached >= w.version
-	case cmp.Or(apiserver.VersionOf(cached), view.Reached) < w.version: // A Transform may have removed the object's version.
+	// A Transform may have removed the object's version.
+	case cmp.Or(apiserver.VersionOf(cached), view.Reached) < w.version:
 		return false
 	case w.shows == nil:
 		return true

@@ -21,7 +21,9 @@ var (
 )
 
 // RoundTrip passes a request on, and follows what it writes.
-func (k *Tracker) RoundTrip(request *http.Request, written apiserver.Target, next http.RoundTripper) (*http.Response, error) {
+func (k *Tracker) RoundTrip(
+	request *http.Request, written apiserver.Target, next http.RoundTripper,
+) (*http.Response, error) {
 	if request.Method == http.MethodGet {
 		return next.RoundTrip(request)
 	}

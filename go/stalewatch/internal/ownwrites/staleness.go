@@ -22,7 +22,8 @@ type staleness struct {
 
 // noteReceived counts only a write that has changed its object, and whose very result is in the store.
 func (s *staleness) noteReceived(received *Row, view healing.CacheView) {
-	isResult := view.Cached != nil && apiserver.VersionOf(view.Cached) == received.version && received.version > received.after
+	isResult := view.Cached != nil && apiserver.VersionOf(view.Cached) == received.version &&
+		received.version > received.after
 	if isResult && received.since.After(s.receivedUntil) {
 		s.receivedUntil = received.since
 	}

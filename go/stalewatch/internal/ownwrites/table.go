@@ -180,7 +180,8 @@ func (t *table) expect(row *Row, before, cached metav1.Object, isShown bool) wri
 		row.isUnseen = !row.isDeletion || row.Scope.AlwaysHolds(row.key)
 	}
 	row.isSelected = match != apiserver.NoMatch
-	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen && (cached != nil || match != apiserver.PossibleMatch)
+	row.isCertain = !row.isUnknown && !row.mayNotShow && !row.isUnseen &&
+		(cached != nil || match != apiserver.PossibleMatch)
 	// Only waiting reads need the objects, and a stalled cache can be missing minutes' worth of writes.
 	if !isShown && t.tracker.DelaysReads && (row.lookup.readsBack || !t.readDelay.isLate()) {
 		t.keepCandidates(row, pending.resolve(cached))

@@ -105,7 +105,9 @@ func parseDeletedList(written apiserver.Target, options *metav1.DeleteOptions, b
 }
 
 func writeOf(object metav1.Object, isDelete bool) write {
-	result := write{key: apiserver.KeyOf(object), uid: object.GetUID(), version: apiserver.VersionOf(object), object: object}
+	result := write{
+		key: apiserver.KeyOf(object), uid: object.GetUID(), version: apiserver.VersionOf(object), object: object,
+	}
 	result.isDeletion = isDelete || isFinalized(object)
 	// In both cases the object is gone, but the response may still have its last version.
 	if isFinalized(object) {

@@ -34,7 +34,7 @@ const (
 // decode the list. If it sends nothing more, it has stopped: the relay turns dormant, which hides its metrics, and is
 // forgotten later.
 //
-// relay_list.go and relay_watch.go handle the two kinds of request.
+// list.go and watch.go handle the two kinds of request.
 type relay struct {
 	informer *healing.Informer
 	owner    *Relays
@@ -153,7 +153,8 @@ func (r *relay) begin(resumes, continues bool) int {
 		r.mirror.acceptList()
 	} else if r.awaitsReaction && !continues && !wasDormant {
 		const message = "client-go has listed again instead of watching, and its log has the reason"
-		r.informer.Health.FailUntilAccepted(cachestate.Failure{Reason: cachestate.ReasonUndecodable, Message: message}, time.Now())
+		failure := cachestate.Failure{Reason: cachestate.ReasonUndecodable, Message: message}
+		r.informer.Health.FailUntilAccepted(failure, time.Now())
 		r.informer.Count(telemetry.ListFailures, cachestate.LabelDecodeError, healing.PurposeCache)
 	}
 	r.awaitsReaction = false

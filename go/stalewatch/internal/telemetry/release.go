@@ -2,5 +2,5 @@
 
 package telemetry
 
-// Version is the version of Stalewatch that this module belongs to.
+// Version is the release of Stalewatch that this module belongs to.
 const Version = "0.10.0"

@@ -39,7 +39,9 @@ func (*spanRecorder) Tracer(string, ...trace.TracerOption) trace.Tracer {
 	return recordingTracer{}
 }
 
-func (recordingTracer) Start(ctx context.Context, name string, options ...trace.SpanStartOption) (context.Context, trace.Span) {
+func (recordingTracer) Start(
+	ctx context.Context, name string, options ...trace.SpanStartOption,
+) (context.Context, trace.Span) {
 	Spans.Mu.Lock()
 	defer Spans.Mu.Unlock()
 	config := trace.NewSpanStartConfig(options...)

@@ -113,7 +113,8 @@ func SumIn(t *testing.T, registry prometheus.Gatherer, name string, values ...st
 			}
 			isForeign := func(value string) bool { return !slices.Contains(own, value) }
 			if family.GetName() == name && !slices.ContainsFunc(values, isForeign) {
-				sum = max(sum, 0) + series.GetCounter().GetValue() + series.GetGauge().GetValue() + float64(series.GetHistogram().GetSampleCount())
+				sum = max(sum, 0) + series.GetCounter().GetValue() + series.GetGauge().GetValue() +
+					float64(series.GetHistogram().GetSampleCount())
 			}
 		}
 	}

@@ -191,7 +191,10 @@ func (o *Origins) Count(event blamedEvent, took time.Duration) string {
 	series, exists := o.series[key]
 	if !exists {
 		labels := []string{o.controller, key.origin, key.resource.Group, key.resource.Resource}
-		series = originSeries{telemetry.ChangeReconciles.WithLabelValues(labels...), telemetry.ChangeSeconds.WithLabelValues(labels...)}
+		series = originSeries{
+			telemetry.ChangeReconciles.WithLabelValues(labels...),
+			telemetry.ChangeSeconds.WithLabelValues(labels...),
+		}
 		if o.series == nil {
 			o.series = map[originKey]originSeries{}
 		}

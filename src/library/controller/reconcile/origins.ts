@@ -1,4 +1,4 @@
-// Splits the reconciles that count as changes by the event behind them. go/stalewatch/origin.go follows the same rules.
+// Splits the reconciles that count as changes by the event behind them. go/stalewatch/internal/triggers/origin.go follows the same rules.
 import type { Counter, Meter, MetricDefinition } from "../../base/index.ts";
 import type { InformerEvent } from "../../cache/index.ts";
 import type { KubeObject, Resource } from "../../kube/index.ts";

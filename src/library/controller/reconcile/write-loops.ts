@@ -1,4 +1,4 @@
-// Finds objects that keep being reconciled only because of the controller's own writes. go/stalewatch/loop.go follows
+// Finds objects that keep being reconciled only because of the controller's own writes. go/stalewatch/internal/triggers/loop.go follows
 // the same rules.
 //
 // Suppose that every reconcile writes the current time to `status.lastChecked`. Each write triggers the next reconcile,

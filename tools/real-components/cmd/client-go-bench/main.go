@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
-	"stalewatch.dev/go/stalewatch"
+	"stalewatch.dev/go/stalewatch/clientgo"
 )
 
 func main() {
@@ -31,7 +31,7 @@ func main() {
 	config, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
 	must(err)
 	if *wraps {
-		config = stalewatch.WrapConfig("bench", config, prometheus.DefaultRegisterer)
+		config = clientgo.WrapConfig("bench", config, prometheus.DefaultRegisterer)
 	}
 	informer := informers.NewSharedInformerFactory(kubernetes.NewForConfigOrDie(config), 0).Core().V1().Pods().Informer()
 	if *kind == "dynamic" {

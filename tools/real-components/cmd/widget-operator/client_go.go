@@ -16,7 +16,7 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"stalewatch.dev/go/stalewatch"
+	"stalewatch.dev/go/stalewatch/clientgo"
 )
 
 // runInformer only has informers and event handlers, and with --twin it answers the suite's signals. Both modes are
@@ -24,7 +24,7 @@ import (
 func runInformer(ctx context.Context) {
 	config := ctrl.GetConfigOrDie()
 	if *mode == "informer-default" {
-		config = stalewatch.Settings{AuditEvery: *audits}.WrapConfig("widgets", config, prometheus.DefaultRegisterer)
+		config = clientgo.Settings{AuditEvery: *audits}.WrapConfig("widgets", config, prometheus.DefaultRegisterer)
 	}
 	if *isTwin {
 		httpClient, err := rest.HTTPClientFor(config)
