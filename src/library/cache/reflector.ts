@@ -2,7 +2,6 @@ import { IdleTimer, messageOf } from "../base/index.ts";
 import {
   compareVersions,
   isNotFound,
-  isRefused,
   isTooManyRequests,
   isVersionTooLarge,
   type KubeObject,
@@ -13,7 +12,7 @@ import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from 
 import { Audit } from "./audit.ts";
 import type { Contents } from "./differences.ts";
 import { EventScreen } from "./event-screen.ts";
-import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
+import { check, type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
 import type { BackingOff, Checking, Listing, Outcome, Progress, State, Watching } from "./reflector-states.ts";
@@ -208,12 +207,7 @@ export class Reflector<T extends KubeObject> {
 
   async #check(state: Checking): Promise<State<T>> {
     const written = this.#options.writtenVersion?.();
-    const version = await readVersion(this.#options, this.#attempt.signal).catch((thrown: unknown) => {
-      // A cache with its own list function may not be allowed to list the path. If it may not watch either, that shows next.
-      if (this.#options.list && isRefused(thrown)) return "";
-      throw thrown;
-    });
-    return transitions.afterCheck(state, version, written);
+    return transitions.afterCheck(state, await check(this.#options, this.#attempt.signal), written);
   }
 
   /** Returns undefined if a paged list is necessary. */

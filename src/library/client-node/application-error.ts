@@ -11,7 +11,7 @@ export const listErrors: WeakMap<ApiError, unknown> = new WeakMap();
 
 /** Returns false if we have given up on a silent connection ourselves. client-node reconnects without a word then. */
 export function isReported(thrown: unknown): boolean {
-  if (!(thrown instanceof ApiError) || thrown.status !== 0 || listErrors.has(thrown)) return true;
+  if (!(thrown instanceof ApiError) || thrown.status !== 0) return true;
   return !["Timeout", "ConnectionLost"].includes(thrown.reason) || networkErrorIn(thrown) !== undefined;
 }
 

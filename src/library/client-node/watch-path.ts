@@ -21,18 +21,24 @@ export function parseWatchPath(path: string, labelSelector?: string, fieldSelect
     );
   }
   const parameters = new URLSearchParams(query);
-  const fields = [
-    fieldSelector ?? parameters.get("fieldSelector"),
-    name && `metadata.name=${decodeURIComponent(name)}`,
-  ];
+  const byName = name && `metadata.name=${decodeURIComponent(name)}`;
   const scope = omitUndefined({
     namespace: namespace || undefined,
-    labelSelector: (labelSelector ?? parameters.get("labelSelector")) || undefined,
-    fieldSelector: fields.filter(Boolean).join(",") || undefined,
+    labelSelector: allOf(labelSelector ?? parameters.get("labelSelector")),
+    fieldSelector: allOf(fieldSelector ?? parameters.get("fieldSelector"), byName),
   });
   // A Role can allow /api/v1/watch/namespaces/shop, whereas the same watch with a field selector needs a ClusterRole.
   const watchPath = name && pathname.replace(/^\/*/, "/");
-  // A program that sets a timeout may expect a `connect` event that often.
+  return { group, version, resource, watchPath, maxWatchSeconds: timeoutIn(parameters), scope };
+}
+
+/** A program that sets a timeout may expect a `connect` event that often. */
+function timeoutIn(parameters: URLSearchParams): number | undefined {
   const seconds = Number(parameters.get("timeoutSeconds"));
-  return { group, version, resource, watchPath, maxWatchSeconds: seconds > 0 ? seconds : undefined, scope };
+  return seconds > 0 ? seconds : undefined;
+}
+
+/** Returns undefined if there's nothing to select by. */
+function allOf(...selectors: (string | null | undefined)[]): string | undefined {
+  return selectors.filter(Boolean).join(",") || undefined;
 }

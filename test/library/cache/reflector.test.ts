@@ -291,6 +291,15 @@ describe("a watch", () => {
     expect([rig.keys(), rig.relists("watch_failed"), rig.restarts("ended_early")]).toEqual([["b@14"], 1, 2]);
   });
 
+  test("isn't opened again while the check of its version is forbidden", async () => {
+    rig.server.lastWatch.end();
+    await rig.clock.advance(2_000);
+    rig.server.lastList.fail(apiError(403, "Forbidden"));
+    await rig.rest();
+    expect(rig.server.lastWatch.open).toBe(false);
+    expect(rig.informer.status().lastError).toMatch(/Forbidden/);
+  });
+
   test("lists with growing delays if it always fails", async () => {
     const failsUntil = rig.clock.monotonic() + 600_000;
     while (rig.clock.monotonic() < failsUntil) {

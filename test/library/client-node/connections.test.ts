@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setImmediate } from "node:timers/promises";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { makeInformer } from "../../../src/client-node.ts";
-import { noopLog } from "../../../src/library/base/index.ts";
+import { noopLog, systemClock } from "../../../src/library/base/index.ts";
+import { transportOf } from "../../../src/library/kube/index.ts";
 
 /** An API server with one ConfigMap, which is named after it. */
 async function serve(name: string, resourceVersion: string) {
@@ -57,14 +58,15 @@ it.each([
   ]);
 });
 
+const denied = () => Promise.reject(new Error("denied"));
+
 it.each([
   ["0.x rejects start", { applyToRequest() {} }, ["rejected: denied"]],
   ["1 and 2 report an error", {}, ["error: denied", "resolved"]],
 ])("if the first list fails, client-node %s, and so do we", async (_, ofVersion, expected) => {
   const { address } = await serve("first", "5");
   const kubeConfig = { getCurrentCluster: () => ({ server: address }), ...ofVersion };
-  const list = () => Promise.reject(new Error("denied"));
-  const informer = makeInformer(kubeConfig, "/api/v1/configmaps", list, undefined, { env: { log: noopLog } });
+  const informer = makeInformer(kubeConfig, "/api/v1/configmaps", denied, undefined, { env: { log: noopLog } });
   onTestFinished(() => informer.stop());
   const events: string[] = [];
   informer.on("error", (error) => events.push(`error: ${(error as Error).message}`));
@@ -73,4 +75,20 @@ it.each([
     (error: Error) => events.push(`rejected: ${error.message}`),
   );
   expect(events).toEqual(expected);
+});
+
+it("a new proxy applies to the next request without a list, and a closed transport stays closed", async () => {
+  const [direct, proxy] = await Promise.all([serve("direct", "5"), serve("proxy", "9")]);
+  let cluster: { server: string; proxyUrl?: string } = { server: direct.address, proxyUrl: proxy.address };
+  const onMove = vi.fn<() => void>();
+  const transport = await transportOf({ getCurrentCluster: () => cluster }, systemClock, onMove);
+  const get = () => transport.exchange({ method: "GET", path: "/api/v1/configmaps", headers: {}, pool: "requests" });
+
+  cluster = { server: direct.address };
+  const body = Buffer.concat(await Array.fromAsync((await get()).body));
+  expect(JSON.parse(body.toString())).toEqual(direct.list);
+  await transport.close();
+  cluster = { server: proxy.address };
+  await expect(get()).rejects.toThrow("another cluster");
+  expect(onMove).not.toHaveBeenCalled();
 });

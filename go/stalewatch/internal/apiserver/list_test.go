@@ -61,3 +61,15 @@ func TestOwnListsStayOutOfTheProgramsRequestMetrics(t *testing.T) {
 		t.Errorf("the program counts %d requests", count)
 	}
 }
+
+func TestAnErrorKeepsTheDetailsOfItsStatus(t *testing.T) {
+	status := `{"kind":"Status","apiVersion":"v1","code":504,"details":{"causes":[{"reason":"ResourceVersionTooLarge"}]}}`
+	err := ErrorOf(&http.Response{
+		StatusCode: http.StatusGatewayTimeout,
+		Header:     http.Header{"Retry-After": {"1"}},
+		Body:       io.NopCloser(strings.NewReader(status)),
+	})
+	if !apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge) {
+		t.Errorf("the error is %#v", err)
+	}
+}
