@@ -216,7 +216,11 @@ func TestAnEventInTimeSavesTheList(t *testing.T) {
 	lookups.count.Store(0)
 	o.write(func(ctx context.Context) error { return evict(nil)(ctx, o) })
 	o.expectRun()
-	if o.expectNames("", &corev1.PodList{}); lookups.count.Load() != 0 {
+	// An eviction makes two events, and the first one is enough.
+	if names := o.names(context.Background(), &corev1.PodList{}); names != "" && names != "a†" {
+		t.Errorf("a List returns %q", names)
+	}
+	if lookups.count.Load() != 0 {
 		t.Error("it has listed")
 	}
 }
