@@ -36,7 +36,7 @@ func TestNoPollOrGaugeOutlivesAManager(t *testing.T) {
 		followed := o.informer()
 		o.write(o.createChild)
 		remaining := func() (count int) {
-			all := []bool{slices.Contains(healing.AllInformers.List(), followed)}
+			all := append(make([]bool, 0, 4), slices.Contains(healing.AllInformers.List(), followed))
 			for _, name := range []string{"stalewatch_sync_period_seconds", objectsMetric, "stalewatch_longest_stale_sync_wait_seconds"} {
 				all = append(all, o.metric(name) >= 0)
 			}

@@ -41,7 +41,7 @@ function built(resource: Resource, scope: Scope = {}) {
     connect(env) {
       state.connections += 1;
       const close = (): Promise<void> => Promise.resolve(void (state.connections -= 1));
-      return Promise.resolve({ client: new KubeClient({ transport, env }), close });
+      return Promise.resolve({ client: new KubeClient({ transport, env }), address: () => "", close });
     },
   });
   return { informer, state };

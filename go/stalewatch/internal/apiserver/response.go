@@ -43,8 +43,8 @@ func ErrorIn(request *http.Request, response *http.Response, err error) error {
 
 // BufferBody reads the body, and lets the client read it again.
 func BufferBody(response *http.Response) ([]byte, error) {
-	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
+	_ = response.Body.Close()
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	return body, err
 }

@@ -34,9 +34,9 @@ type Target struct {
 }
 
 // ParseTarget returns false for a path that names no resource, such as that of discovery.
-func ParseTarget(path string) (Target, bool) {
+func ParseTarget(apiPath string) (Target, bool) {
 	var parsed Target
-	parts := strings.Split(strings.Trim(path, "/"), "/")
+	parts := strings.Split(strings.Trim(apiPath, "/"), "/")
 	switch {
 	case len(parts) > 2 && parts[0] == "api":
 		parsed.Version, parts = parts[1], parts[2:]

@@ -12,7 +12,7 @@ func TestStatesAreThoseOfTheLibrary(t *testing.T) {
 	var rows []struct {
 		Name, State, Reason string
 		Evidence            struct {
-			UnsyncedSeconds, FailingSeconds, MissingSeconds, UnchangedSeconds, LateSeconds time.Duration
+			UnsyncedSeconds, FailingSeconds, MissingSeconds, UnchangedSeconds, LateSeconds int
 
 			Failure     string
 			DeadWatches int
@@ -26,11 +26,11 @@ func TestStatesAreThoseOfTheLibrary(t *testing.T) {
 	for _, row := range rows {
 		given := row.Evidence
 		found := Evidence{Failure: given.Failure, DeadWatches: given.DeadWatches, IsRewound: given.IsRewound}
-		found.Unsynced = given.UnsyncedSeconds * time.Second
-		found.Failing = given.FailingSeconds * time.Second
-		found.Missing = given.MissingSeconds * time.Second
-		found.Unchanged = given.UnchangedSeconds * time.Second
-		found.Late = given.LateSeconds * time.Second
+		found.Unsynced = time.Duration(given.UnsyncedSeconds) * time.Second
+		found.Failing = time.Duration(given.FailingSeconds) * time.Second
+		found.Missing = time.Duration(given.MissingSeconds) * time.Second
+		found.Unchanged = time.Duration(given.UnchangedSeconds) * time.Second
+		found.Late = time.Duration(given.LateSeconds) * time.Second
 		if state, reason := found.Decide(); state != row.State || reason != row.Reason {
 			t.Errorf("%s: %s, %s", row.Name, state, reason)
 		}

@@ -68,7 +68,7 @@ func setCorrectedReads(span trace.Span, count int64) {
 }
 
 func setStale(ctx context.Context, scopes []*apiserver.Scope) {
-	var names []string
+	names := make([]string, 0, len(scopes))
 	for _, scope := range scopes {
 		names = append(names, apiserver.ResourceName(scope.GroupVersionResource))
 	}

@@ -105,8 +105,8 @@ func (t *table) sendTo(method string, written apiserver.Target) func(response ru
 	}
 }
 
-// shownAt returns what a read of the key would, or nil.
-func (t *table) shownAt(key string) metav1.Object {
-	found, _ := t.overlay.lookUp(key)
-	return found.resolve(t.informer.Get(key))
+// shown returns what a read of "a" would, or nil.
+func (t *table) shown() metav1.Object {
+	found, _ := t.overlay.lookUp("a")
+	return found.resolve(t.informer.Get("a"))
 }

@@ -53,7 +53,7 @@ func TestOnlyAListThatProvesARestoreEndsANewerEntry(t *testing.T) {
 		idle.send(http.MethodPut, "a")(typedVersion("a", 10))
 		idle.overlay.BeginList(metav1.ListOptions{ResourceVersion: each.from}, clock.Now()+1)
 		idle.overlay.NotePage(&corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: each.version}, Items: []corev1.ConfigMap{*typedVersion("a", 5)}})
-		if isShown := idle.shownAt("a") != nil; isShown != each.isShown {
+		if isShown := idle.shown() != nil; isShown != each.isShown {
 			t.Errorf("after %s, the write is shown: %v", name, isShown)
 		}
 	}
@@ -69,16 +69,16 @@ func TestAWriteWhoseEventIsLostStaysUntilTheStoreDeservesTrust(t *testing.T) {
 		now := time.Now()
 		idle.endWaits("a", 0, now)
 		idle.endWaits("a", 0, now.Add(auditEvery-time.Second))
-		if idle.shownAt("a") == nil || testkit.PointerAt[atomic.Bool](idle.informer.Audit, "isWanted").Load() != (every > 0) {
+		if idle.shown() == nil || testkit.PointerAt[atomic.Bool](idle.informer.Audit, "isWanted").Load() != (every > 0) {
 			t.Fatalf("with audits every %v, it has ended, or hasn't asked for one", every)
 		}
 		idle.endWaits("a", 0, now.Add(auditEvery))
-		if isShown := idle.shownAt("a") != nil; isShown != (every > 0) {
+		if isShown := idle.shown() != nil; isShown != (every > 0) {
 			t.Errorf("with audits every %v, it's shown without one: %v", every, isShown)
 		}
 		later := now.Add(time.Second)
 		testkit.PointerAt[atomic.Pointer[time.Time]](idle.informer.Audit, "verifiedAt").Store(&later)
-		if idle.check("a", 0); idle.shownAt("a") != nil {
+		if idle.check("a", 0); idle.shown() != nil {
 			t.Error("it has outlasted a clean audit")
 		}
 	}
@@ -88,7 +88,7 @@ func TestARestoreUndoesOnlyLaterWrites(t *testing.T) {
 	idle := overlaidTable()
 	idle.send(http.MethodPut, "a")(typedVersion("a", 8))
 	idle.send(http.MethodPut, "b")(typedVersion("b", 9))
-	if idle.overlay.DropUndone(8, clock.Now()+1); idle.shownAt("a") == nil || idle.overlay.HighestVersion() != 8 {
+	if idle.overlay.DropUndone(8, clock.Now()+1); idle.shown() == nil || idle.overlay.HighestVersion() != 8 {
 		t.Errorf("the overlay has %+v", idle.overlay.snapshot())
 	}
 }

@@ -187,7 +187,7 @@ func copyOfBody(request *http.Request) []byte {
 	if err != nil {
 		return nil
 	}
-	defer reader.Close()
 	body, _ := io.ReadAll(reader)
+	_ = reader.Close()
 	return body
 }

@@ -12,6 +12,8 @@ import (
 )
 
 // The dashboards and alert rules of Stalewatch rely on these names, labels and buckets.
+//
+//nolint:goconst // A search for a label should find the metrics that have it.
 var (
 	byType     = []string{"controller", "group", "resource"}
 	byInterval = []string{"controller", "interval"}

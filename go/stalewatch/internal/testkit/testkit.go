@@ -107,7 +107,7 @@ func SumIn(t *testing.T, registry prometheus.Gatherer, name string, values ...st
 	sum := -1.0
 	for _, family := range families {
 		for _, series := range family.GetMetric() {
-			var own []string
+			own := make([]string, 0, len(series.GetLabel()))
 			for _, label := range series.GetLabel() {
 				own = append(own, label.GetValue())
 			}

@@ -251,9 +251,10 @@ func (c *Causes[request]) TriggerOf(req request, asked *Requeue, hasFailed bool,
 			continue
 		}
 		found := Trigger{cause: Cause(each), due: at}
-		if found.cause == CauseRequeue {
+		switch found.cause {
+		case CauseRequeue:
 			found.interval = first.Interval
-		} else if found.cause == causeChange {
+		case causeChange:
 			found.Event = noted.blamed
 		}
 		return found, remaining
