@@ -172,13 +172,11 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** Returns the current resourceVersion on the API server. */
-  async readVersion(signal: AbortSignal): Promise<string> {
-    try {
-      return await readVersion(this.#options, signal, this.#isUnwatchable);
-    } catch (thrown) {
+  readVersion(signal: AbortSignal): Promise<string> {
+    return readVersion(this.#options, signal, this.#isUnwatchable).catch((thrown: unknown) => {
       if (this.#showsAbsence(thrown)) return BEFORE_ALL_WRITES;
       throw thrown;
-    }
+    });
   }
 
   /** Does the work of a state, and returns the next one. */
