@@ -49,8 +49,8 @@ describeReal("the ServiceMonitor of a controller", [...clusterTools, "kubectl", 
 
   /** Returns what the ServiceMonitor describes, with the token in the Secret that it names. */
   async function scrapeSettings(): Promise<object> {
-    const [monitor] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8"));
-    const [endpoint] = monitor?.["spec"].endpoints as [Json];
+    const [monitor] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8")) as Json[] as [Json];
+    const [endpoint] = monitor["spec"].endpoints as [Json];
     const { name, key } = endpoint["authorization"].credentials;
     const secret = `/api/v1/namespaces/backup-controller/secrets/${name}`;
     const token = await eventually("it has a token", async () => (await cluster.raw.get(secret))["data"]?.[key], WAIT);
