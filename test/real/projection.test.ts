@@ -84,8 +84,10 @@ describeReal("objects from a real API server", clusterTools, () => {
       const json = await read(over(cluster.transport, "json"), resource, namespace, version);
       expect(protobuf).toEqual(json);
       expect(Object.keys(json).sort()).toEqual(Object.keys(expected).sort());
-      // The API doesn't have this field.
-      const fromApi = JSON.parse(JSON.stringify(json, (key, value) => (key === "inputHash" ? undefined : value)));
+      // The API doesn't have these fields.
+      const fromApi = JSON.parse(
+        JSON.stringify(json, (key, value) => (/^(?:inputHash|templateDigest)$/.test(key) ? undefined : value)),
+      );
       expect(expected).toMatchObject(withoutEmpties(fromApi) as ByKey);
     }
   });
@@ -145,6 +147,7 @@ describeReal("objects from a real API server", clusterTools, () => {
         completionMode: "NonIndexed",
         parallelism: 1,
         completions: 1,
+        templateDigest: expect.stringMatching(/^(?:\d+ ){5}\S+$/),
         ...more.spec,
       });
       const { conditions = [], startTime, completionTime, uncountedTerminatedPods, ...rest } = status;

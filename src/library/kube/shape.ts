@@ -32,8 +32,15 @@ export interface Field {
   readonly hasQuantities?: boolean;
   /** For a list of messages whose fields JSON inlines: the number of the message that holds them in protobuf. */
   readonly inlined?: number;
-  /** Keeps a number instead of the message that JSON calls `from`. In JSON, that message isn't checked against the shape. */
-  readonly summary?: { readonly from: string; readonly of: (message: unknown) => number | undefined };
+  /**
+   * Keeps a value of this type instead of the message that JSON calls `from`. In JSON, that message isn't checked against the shape.
+   * Several fields may summarize one message.
+   */
+  readonly summary?: {
+    readonly from: string;
+    readonly type: "int" | "string";
+    readonly of: (message: unknown) => number | string | undefined;
+  };
 }
 
 export type FieldSpec = Omit<Field, "name">;

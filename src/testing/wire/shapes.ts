@@ -56,7 +56,7 @@ function builtInShapes(): typeof objectShapes {
   });
   const podSpec = extend(
     nested(pod, "spec"),
-    { dnsPolicy: string(6), tolerations: messages(22, toleration) },
+    { dnsPolicy: string(6), nodeSelector: map(7), tolerations: messages(22, toleration) },
     { containers: container, initContainers: container },
   );
   const containerStatus = extend(nested(nested(pod, "status"), "containerStatuses"), {

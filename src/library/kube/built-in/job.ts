@@ -19,7 +19,7 @@ import {
   struct,
   time,
 } from "../shape.ts";
-import { inputHash } from "./job-input.ts";
+import { inputHash, templateDigest } from "./job-input.ts";
 
 /** Label of pods with the name of their Job: https://kubernetes.io/docs/reference/labels-annotations-taints/#batchkubernetesio-job-name */
 export const JOB_NAME_LABEL = "batch.kubernetes.io/job-name";
@@ -51,6 +51,8 @@ export interface JobSpec {
   selector?: LabelSelector;
   /** Not a field of the API: a short hash of what the pod template says about the Job's work, such as its arguments, environment and volumes. */
   inputHash?: number;
+  /** Not a field of the API: the pod template's images, and a short hash of each of its other parts. */
+  templateDigest?: string;
 }
 
 interface SuccessRule {
@@ -123,6 +125,7 @@ export const jobShape: Shape<Job> = shape<Job>({
       manualSelector: bool(5),
       selector: struct(4, selectorShape),
       inputHash: inputHash(6),
+      templateDigest: templateDigest(6),
     }),
   ),
   status: required(

@@ -50,7 +50,8 @@ export class JsonReader {
       case "bool":
         return this.#boolean(field, value) || (field.pointer ? false : undefined);
       case "message":
-        return field.summary ? this.#integer(field, value) : this.#nested(field, value, top);
+        if (!field.summary) return this.#nested(field, value, top);
+        return field.summary.type === "int" ? this.#integer(field, value) : this.#text(field, value);
       case "map":
         return this.#map(field, value, top);
       case "strings":

@@ -14,6 +14,8 @@ export interface Plan {
   /** Fields by protobuf field number. Undefined for fields that are not kept. */
   readonly byNumber: readonly (PlannedField | undefined)[];
   readonly required: readonly PlannedField[];
+  /** The fields with a `summary`, and the slot of their message. The field that has this slot comes last. */
+  readonly summaries: readonly { readonly field: PlannedField; readonly from: number }[];
   readonly layout: Layout;
   /** Undefined for messages that are unique to an object, such as its metadata. */
   readonly sharing: Sharing | undefined;
@@ -54,6 +56,11 @@ function compile(shape: Shape<unknown>, isShared: boolean): Plan {
     fields,
     byNumber,
     required: fields.filter((field) => field.required),
+    summaries: shape.fields
+      .flatMap(({ summary, number }, slot) =>
+        summary ? { field: fields[slot] as PlannedField, from: byNumber[number]?.slot ?? slot } : [],
+      )
+      .toReversed(),
     layout: new Layout(),
     sharing: isShared ? new Sharing() : undefined,
   };
@@ -224,7 +231,14 @@ class Layout {
   }
 }
 
-const EMPTY_PLAN: Plan = { fields: [], byNumber: [], required: [], layout: new Layout(), sharing: undefined };
+const EMPTY_PLAN: Plan = {
+  fields: [],
+  byNumber: [],
+  required: [],
+  summaries: [],
+  layout: new Layout(),
+  sharing: undefined,
+};
 
 /** A field gets this many lookups before we judge its hit rate. */
 const TRIAL_LOOKUPS = 512;

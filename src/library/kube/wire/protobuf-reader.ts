@@ -124,7 +124,7 @@ export class ProtobufReader {
   }
 
   #message(plan: Plan, end: number, base: number): object {
-    const { byNumber, fields, required } = plan;
+    const { byNumber, fields, required, summaries } = plan;
     const cursor = this.#cursor;
     const values = this.#values;
     const top = base + fields.length;
@@ -147,6 +147,10 @@ export class ProtobufReader {
     for (let at = 0; at < required.length; at += 1) {
       const { slot, empty } = required[at] as PlannedField;
       values[base + slot] ??= empty;
+    }
+    for (let at = 0; at < summaries.length; at += 1) {
+      const { field, from } = summaries[at] as Plan["summaries"][number];
+      values[base + field.slot] = field.summary?.of(values[base + from]);
     }
     this.#hash = hash;
     return this.#builder.message(plan, base, hash);
@@ -173,9 +177,8 @@ export class ProtobufReader {
     }
   }
 
-  #nested(field: PlannedField, tag: number, end: number, top: number): object | number | undefined {
+  #nested(field: PlannedField, tag: number, end: number, top: number): object | undefined {
     const message = this.#message(field.plan, this.#cursor.open(tag, end), top);
-    if (field.summary) return field.summary.of(message);
     return message === EMPTY && !field.pointer ? undefined : message;
   }
 

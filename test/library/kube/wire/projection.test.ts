@@ -289,14 +289,17 @@ describe("the input of a Job", () => {
     expect(new Set(halves.flatMap(({ setup }) => setup ?? [])).size).toBe(14);
   });
 
-  it("is the same in protobuf, and ignores the image", async () => {
+  it("is the same in protobuf, and only the digest has the image", async () => {
     const env = [{ name: "SITE", value: "a" }, { name: "KEY" }];
     const full = template({ image: "a:2", args: ["", "b"], env }, { nodeSelector: { b: "", a: "1" } });
     const kept = resources.jobs.shape as Shape<unknown>;
     const item = encode(kept, { metadata: { name: "a" }, spec: { inputHash: full } });
     const [job] = await listed(resources.jobs, protobufList(item));
     const twin = template({ args: ["", "b"], env: env.slice(0, 1) }, { nodeSelector: { a: "1", b: "" } });
-    expect((job as Job).spec).toEqual({ inputHash: await hashOf(twin) });
+    expect((job as Job).spec).toEqual({
+      inputHash: await hashOf(twin),
+      templateDigest: expect.stringMatching(/^\d+ \d+ 0 0 \d+ a:2$/),
+    });
   });
 
   it.each([template({}), "...", template({ args: 1, env: [null] })])("is missing for %j", async (value) => {
