@@ -247,8 +247,8 @@ groups:
             "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
             "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
             "program", "kueue", "cause", "manager Kueue")
-      # Fires if a Job isn't making progress. It keeps firing if the Job hits its deadline, or if its replacement
-      # has the same problem.
+      # Fires if a Job isn't making progress. It keeps firing if the Job goes on to fail, or if its replacement
+      # has a problem too.
       - alert: StalewatchJobStuck
         expr: |-
           max by (cluster, namespace, owner_kind, owner_name, work_name, check, severity, sidecar) (
@@ -269,10 +269,10 @@ groups:
             owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
             }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
-            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
-            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
-            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
-            }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .change }}. {{ . }}{{ end }}{{ with
+            .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
+            end }}{{ else }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name
+            }}{{ with $labels.work_name }} ({{ . }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"
@@ -301,10 +301,10 @@ groups:
             owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
             }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
-            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
-            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
-            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
-            }}){{ end }} has failed: {{ $labels.check }}{{ end }}
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .change }}. {{ . }}{{ end }}{{ with
+            .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
+            end }}{{ else }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name
+            }}{{ with $labels.work_name }} ({{ . }}){{ end }} has failed: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"
@@ -332,10 +332,10 @@ groups:
             owner_name=%q, work_name=%q, check=%q})[150s:30s]))` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with . | first
             }}{{ with .Labels }}{{ .subject }} {{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
-            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .job_name }}. Job: {{ . }}{{ end }}{{
-            end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{ $labels.owner_kind
-            }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ .
-            }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ with .change }}. {{ . }}{{ end }}{{ with
+            .job_name }}. Job: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
+            end }}{{ else }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name
+            }}{{ with $labels.work_name }} ({{ . }}){{ end }} is stuck: {{ $labels.check }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}This began {{ $value | humanizeDuration }} ago.{{ else }}This can't be checked right
             now, so the alert stays open.{{ end }} Next: {{ with $labels.sidecar }}kubectl -n {{ reReplaceAll "/(.+):.+"

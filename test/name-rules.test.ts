@@ -6,8 +6,9 @@ import { isMirroredName } from "../src/checks/starting/corrected-image.ts";
 import * as names from "../src/controllers/process/names.ts";
 import { cronRunOf } from "../src/jobs/evaluation/single-pods.ts";
 import { scheduledMs } from "../src/cluster/objects/cronjob/cronjob-run.ts";
+import { isMadeUp } from "../src/library/kube/index.ts";
 import { indexOfPod } from "../src/cluster/objects/job/indexes.ts";
-import { isGuessedWorkload, namePatternOf, workloadOf } from "../src/cluster/objects/job/workload.ts";
+import { isGuessedWorkload, namePatternOf } from "../src/cluster/objects/job/workload.ts";
 import { mainContainerOf } from "../src/cluster/objects/pod/logs.ts";
 import { nextTimeIn, unhandledRequestIn } from "../src/cluster/profiles/conventions.ts";
 import * as lastRun from "../src/cluster/profiles/last-run.ts";
@@ -69,7 +70,7 @@ const RULES: readonly NameRule[] = [
   [isGuessedWorkload, (name) => isGuessedWorkload(job(name)),
     ["backup-x7k2p", "backup-mysql"],
     ["a-3fa9c1d", "a-defaced"]],
-  [workloadOf, (name) => !workloadOf(job(name, ofHelm)).mayBeWord, ["backup-x7k2p", "backup-pgsql"], ["migrate-7", "migrate-users"]],
+  [isMadeUp, isMadeUp, ["x7k2", "east"], ["bcdf", "sync"], ["ecbaed", "defacing"]],
   [indexOfPod, (name) => indexOfPod(pod(name)), ["import-3-x7k2p", "import-v3-x7k2p"]],
   [mainContainerOf, isSidecar, ["vault-agent", "reagent"]],
   [isMirroredName, (name) => isMirroredName(name, "sql"), ["library-sql", "mysql"]],

@@ -81,6 +81,7 @@ export const SLOW_FILES: readonly string[] = [
   "lag/cache-feed",
   "lag/head-table",
   "jobs/cronjobs/cronjobs",
+  "jobs/alerts/repairs",
   "jobs/job-activity",
   "sidecar/late-api-server",
   "sidecar/logs",

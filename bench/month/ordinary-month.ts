@@ -67,13 +67,12 @@ const ordinaryMonth: Scenario = {
   /** GitLab's runner, Tekton and Argo Workflows create pods instead of Jobs, so there is nothing to play. */
   "bare-pods"() {},
 
-  /** KubernetesJobOperator adds a random suffix, labels the run and the try, and retries after five minutes. */
+  /** KubernetesJobOperator adds a random suffix, labels only the pod, and retries after five minutes. */
   airflow({ job, every, after, epochMs, random }) {
     for (const [index, task] of ["extract", "transform", "load"].entries()) {
       const attempt = (runId: string, number: number): void => {
         const name = `job-${task}-${random.word(8, LETTERS_AND_DIGITS)}`;
-        const labels = { dag_id: "etl", task_id: task, run_id: runId, try_number: String(number) };
-        job({ work: task, name, labels, ttl: 3_600, ms: 3 * MINUTE, tries: [random() > 0.1] }, (run) => {
+        job({ work: task, name, args: [task, runId], ttl: 3_600, ms: 3 * MINUTE, tries: [random() > 0.1] }, (run) => {
           if (!run.ok && number < 4) after(5 * MINUTE, () => attempt(runId, number + 1));
         });
       };

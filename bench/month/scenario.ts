@@ -29,6 +29,8 @@ export interface Attempts {
   readonly ms?: number;
   /** How long each pod waits for a node. Defaults to 0. */
   readonly waitMs?: number;
+  /** How long each pod's init container runs, instead of a wait for a node. */
+  readonly initMs?: number;
 }
 
 export interface JobSettings
@@ -38,6 +40,10 @@ export interface JobSettings
   readonly owner?: Owner;
   /** The container's environment. */
   readonly env?: Readonly<Record<string, string>>;
+  readonly args?: readonly string[];
+  readonly image?: string;
+  /** Other fields of the pod's spec, such as `nodeSelector` or `volumes`. */
+  readonly pod?: object;
   /** `ttlSecondsAfterFinished`. */
   readonly ttl?: number;
 }
@@ -47,6 +53,8 @@ export interface CronJobSettings extends Pick<JobSettings, "ttl"> {
   readonly name: string;
   /** The interval, which must divide an hour, or be whole hours that divide a day. */
   readonly minutes: number;
+  /** Sets `concurrencyPolicy: Forbid`. */
+  readonly forbidsOverlap?: boolean;
 }
 
 export interface Run {
@@ -101,7 +109,7 @@ export interface Tools {
   /** Returns a function to call with each finished run. It deletes all but the newest ones, as a history limit does. */
   readonly history: (succeeded: number, failed?: number) => (run: Run) => void;
   /** Creates a CronJob with the default history limits. `plan` is called for each run. */
-  readonly cronJob: (settings: CronJobSettings, plan: () => Attempts) => void;
+  readonly cronJob: (settings: CronJobSettings, plan: () => JobSettings) => void;
   /** Creates a custom resource that can own Jobs. */
   readonly owner: (group: string, kind: string, name: string) => Owner;
   /** Declares an incident for the scoring, and returns a function that says whether it's under way. The scenario must fail the runs. The limit defaults to 35 minutes. */

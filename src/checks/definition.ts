@@ -31,6 +31,8 @@ export interface CheckInfo {
   readonly alertsAs?: CheckId;
   /** Completes "CronJob shop/backup …" in the summary of an alert. Defaults to "is stuck". */
   readonly alertState?: string;
+  /** Although its finding is on the CronJob, it's a phase of a run's problem, and shares that alert. */
+  readonly isAboutRun?: true;
   /** The check is about what remains of a Job, which says nothing about whether its work gets done. */
   readonly isAboutCleanup?: true;
   /** Public reports of the problem. */

@@ -12,7 +12,7 @@ export function alertedCheckOf({ check }: Pick<Finding, "check">): CheckId {
 /** Whether a finding says that a run of its workload doesn't get its work done. */
 export function isAboutRun({ check, object }: Pick<Finding, "check" | "object">): boolean {
   const info = byId.get(check);
-  if (info?.alertsAs) return true;
+  if (info?.alertsAs || info?.isAboutRun) return true;
   return object.kind === "Job" && object.apiVersion === "batch/v1" && !info?.isAboutCleanup;
 }
 

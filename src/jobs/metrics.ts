@@ -141,7 +141,7 @@ export const stateLoaded: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the text for an alert: the Job or its owner as the subject, the name of the Job if that is its owner, the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
+  help: "Always 1. Carries the text for an alert: the Job or its owner as the subject, the name of the Job if that is its owner, the latest message, the original one if the problem has reached another phase, what has changed since the last success, and a container log line if --alert-log-line is set.",
   labels: {
     ...alertLabels,
     subject: "open",
@@ -149,6 +149,7 @@ export const alertInfo: MetricDefinition = {
     state: "open",
     message: "open",
     first_message: "open",
+    change: "open",
     log_line: "open",
   },
   stability: "ALPHA",

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checks, jobOrder } from "../../src/checks/index.ts";
-import { type ClusterView, RecordOfRuns } from "../../src/cluster/objects/index.ts";
+import { type ClusterView, RecordOfRuns, workloadOf } from "../../src/cluster/objects/index.ts";
 import type { ObjectResult } from "../../src/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../src/cluster/findings/index.ts";
 import { at, CREATED, job } from "../cluster/builders.ts";
@@ -119,6 +119,7 @@ test("a healthy Job needs no lookup", () => {
     podsOf: (uid) => cluster.podsOf(uid),
     lastFailureOf: () => undefined,
     hasScheduledAfter: () => false,
+    workloadOf,
     recordOf: (_, key) => new RecordOfRuns(key),
     failureEventOf: () => void lookups.push("failureEventFor"),
     eventsOfRun: () => void lookups.push("eventsOfRun"),

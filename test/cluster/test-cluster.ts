@@ -38,6 +38,8 @@ export class TestCluster extends ClusterSnapshot implements ClusterView {
     return false;
   }
 
+  workloadOf = workloadOf;
+
   recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns {
     const record = new RecordOfRuns(key);
     for (const other of [job, ...jobsOfWorkload(job, this)]) {

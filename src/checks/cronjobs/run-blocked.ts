@@ -6,6 +6,7 @@
 import { formatDuration, omitUndefined } from "../../library/base/index.ts";
 import type { CronJob, DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
+import { describeExitedHelper } from "../running/sidecar-not-exiting.ts";
 import {
   changes,
   firstLines,
@@ -23,9 +24,11 @@ import {
   activeRuns,
   type ClusterView,
   CONTROLLER_GRACE_MS,
+  createdMs,
   type CronJobFacts,
   cronJobOf,
   firstDue,
+  graceBySchedule,
   historyOf,
   isBlocked,
   isDeleting,
@@ -49,9 +52,10 @@ const info: CheckInfo = {
     "If the Job is stuck, delete it. The next run will start immediately.",
     "Set an `activeDeadlineSeconds` in the Job template that is shorter than the schedule's interval.",
   ],
+  isAboutRun: true,
   thresholds: warningAfter(CONTROLLER_GRACE_MS),
   severity:
-    "warning 10s after the next run was due, but only once the active run has outlasted the longest earlier run by 10% (at least 30s)",
+    "warning 10s after the next run was due, but only once the active run has outlasted the longest earlier run by 10% (at least 30s). If the CronJob runs at least every half hour and has succeeded before, the alert waits until the run is 25m old",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/101584",
     "https://github.com/kubernetes/kubernetes/issues/128358",
@@ -85,8 +89,9 @@ export const runBlocked: Check<CronJob> = {
     return {
       reason: "JobAlreadyActive",
       ...overdueTimes(overdue),
+      ...waitForRun(facts, job ? createdMs(job) : since.sinceMs),
       activeJobs,
-      message: `Job ${quoted(runs[0]?.entry.name)} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
+      message: `Job ${quoted(runs[0]?.entry.name)} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started${job ? describeExitedHelper(job, cluster) : ""}`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
         ...firstLines(activeJobs.map((name) => `Job ${quoted(name)} is active`)),
@@ -123,7 +128,7 @@ export const runBlockedJob: Check<Job> = {
       ...overdueTimes(overdue),
       infoFromMs: Number.NEGATIVE_INFINITY,
       isNormalAtFirst: true,
-      message: `The Job is still running, so CronJob ${quoted(cronJob.metadata.name)} cannot start another run`,
+      message: `The Job is still running, so CronJob ${quoted(cronJob.metadata.name)} cannot start another run${describeExitedHelper(job, cluster)}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${quoted(job.status.startTime)}`,
         `${nameOf("CronJob", cronJob)}: concurrencyPolicy Forbid, a run was due at ${rfc3339(overdue.since.sinceMs)}`,
@@ -139,6 +144,12 @@ function blockedBy(job: DeepReadonly<Job>, cluster: ClusterView, now: number): C
   const cronJob = cronJobOf(job, cluster);
   const isActive = cronJob?.status.active?.some(({ uid }) => uid === job.metadata.uid);
   return cronJob && isActive && isBlocked(cronJob) ? presentFacts(cronJob, cluster, now) : undefined;
+}
+
+/** One slow run of frequent work matters no more than one failure, so it gets the same time. */
+function waitForRun(facts: CronJobFacts, startMs: number): Pick<RawFinding, "alertsFromMs"> {
+  const graceMs = graceBySchedule(facts, startMs);
+  return graceMs === undefined ? {} : { alertsFromMs: startMs + graceMs };
 }
 
 function overdueTimes({

@@ -31,10 +31,12 @@ import {
   hasIndexIn,
   historyAround,
   indexOfPod,
+  isHook,
   isRunOfCronJob,
   lastFailureIn,
   latestMs,
   needsEvents,
+  nextRunOverdueMs,
   ownerByPattern,
   type PodFailure,
   presentFacts,
@@ -43,6 +45,7 @@ import {
   startedSince,
   toFinishedRun,
   toRun,
+  wasDisrupted,
   workloadOf,
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
@@ -66,7 +69,8 @@ export const jobFailed: Check<Job> = {
     "it can't read an owner for the Job, it keeps the finding for 24 hours, or until the usual next run is overdue. It remembers up to 2,000 deleted Jobs. If the " +
     "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. If the Job exceeded its deadline, " +
     "the sidecar also reports the Job's last finding. Work that usually runs again within half an hour only raises an " +
-    "alert once it has gone 25 minutes without a success, unless you set a threshold. If half of its recent runs fail, or " +
+    "alert once it has gone 25 minutes without a success, unless you set a threshold. Work that runs at least hourly, and " +
+    "loses one run to an eviction, a preemption or a node's shutdown, waits until its next run fails or is overdue. If half of its recent runs fail, or " +
     "Jobs with the same input keep failing while their neighbors succeed, a success does not clear the finding.",
   remedy: [
     "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` keeps the log even after the pod is deleted.",
@@ -98,7 +102,7 @@ export const jobFailed: Check<Job> = {
     const record = cluster.recordOf(job, workloadOf(job).provenKey);
     const lasting = run && findLasting(job, run, cluster, now);
     if (!lasting && hasLaterRun(job, run, record, cluster)) return undefined;
-    const { described, readsEvents } = findCause(job, condition, cluster);
+    const { described, readsEvents, isDisrupted } = findCause(job, condition, cluster);
     const cronJob = cronJobOf(job, cluster);
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
     const failure: RawFinding = {
@@ -111,14 +115,14 @@ export const jobFailed: Check<Job> = {
       ...ownerByPattern(job),
     };
     if (lasting) return { ...failure, ...describeLasting(lasting, described) };
-    return { ...failure, ...judgeStreak(job, described, cluster, now) };
+    return { ...failure, ...judgeStreak(job, { ...described, isDisrupted }, cluster, now) };
   },
 };
 
 /** Returns what the failures in a row add to a finding. */
 function judgeStreak(
   job: DeepReadonly<Job>,
-  last: Pick<RawFinding, "message" | "evidence">,
+  last: Pick<RawFinding, "message" | "evidence"> & Pick<FailureContext, "isDisrupted">,
   cluster: ClusterView,
   now: number,
 ): Partial<RawFinding> {
@@ -129,7 +133,7 @@ function judgeStreak(
   const streak = findStreak(job, recorded, facts);
   return {
     ...(streak && describeStreak(streak, last)),
-    ...(run && judgeByRhythm(job, run, { streak, facts, cluster })),
+    ...(run && judgeByRhythm(job, run, { streak, facts, cluster, isDisrupted: last.isDisrupted })),
   };
 }
 
@@ -137,7 +141,11 @@ function findCause(
   job: DeepReadonly<Job>,
   condition: DeepReadonly<Condition>,
   cluster: ClusterView,
-): { readonly described: ReturnType<typeof describeFailure>; readonly readsEvents: boolean } {
+): {
+  readonly described: ReturnType<typeof describeFailure>;
+  readonly readsEvents: boolean;
+  readonly isDisrupted: boolean;
+} {
   const pods = cluster.podsOf(job.metadata.uid);
   const failure = pickRootFailure(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
   const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
@@ -149,7 +157,7 @@ function findCause(
       .filter((other) => !isFinishedJob(other) && createdMs(other) > createdMs(job))
       .flatMap((other) => cluster.podsOf(other.metadata.uid));
   const described = describeFailure({ job, condition, failure, pod, words, laterPods });
-  return { described, readsEvents };
+  return { described, readsEvents, isDisrupted: wasDisrupted({ condition, failure, words }) };
 }
 
 function describeStreak(streak: FailureStreak, last: Pick<RawFinding, "message" | "evidence">): Partial<RawFinding> {
@@ -230,6 +238,7 @@ interface FailureContext {
   readonly streak: FailureStreak | undefined;
   readonly facts: CronJobFacts | undefined;
   readonly cluster: ClusterView;
+  readonly isDisrupted: boolean;
 }
 
 /**
@@ -239,13 +248,15 @@ interface FailureContext {
 function judgeByRhythm(
   job: DeepReadonly<Job>,
   run: FinishedRun,
-  { streak, facts, cluster }: FailureContext,
+  { streak, facts, cluster, isDisrupted }: FailureContext,
 ): Pick<RawFinding, "laterSuccess" | "alertsFromMs"> {
   const record = recordOfWork(job, cluster);
   const success = record.successAfter(run);
   if (success) return { laterSuccess: success.job };
   const graceMs = facts ? graceBySchedule(facts, run.createdMs) : graceByRecord(job, record);
-  if (graceMs === undefined) return {};
-  const firstMs = facts ? streak?.since.sinceMs : record.failingSinceMs(run);
-  return { alertsFromMs: Math.min(firstMs ?? run.endMs, run.endMs) + graceMs };
+  const firstMs = Math.min((facts ? streak?.since.sinceMs : record.failingSinceMs(run)) ?? run.endMs, run.endMs);
+  const isOneLostRun = isDisrupted && firstMs === run.endMs && !isHook(job);
+  const overdueMs = isOneLostRun ? nextRunOverdueMs(run, record, facts) : undefined;
+  if (overdueMs !== undefined) return { alertsFromMs: Math.max(overdueMs, firstMs + (graceMs ?? 0)) };
+  return graceMs === undefined ? {} : { alertsFromMs: firstMs + graceMs };
 }

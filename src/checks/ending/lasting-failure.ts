@@ -11,12 +11,11 @@ import {
   presentFacts,
   type RecordOfRuns,
   STOPPED_AFTER_MS,
-  workloadOf,
 } from "../../cluster/objects/index.ts";
 
 /** The record that decides about the alert. Unlike that of the finding, it includes Jobs that only seem to do the same work. */
 export function recordOfWork(job: DeepReadonly<Job>, cluster: ClusterView): RecordOfRuns {
-  return cluster.recordOf(job, workloadOf(job).key);
+  return cluster.recordOf(job, cluster.workloadOf(job).key);
 }
 
 type LastingWithWait = LastingFailure & Pick<RawFinding, "alertsFromMs" | "untilMs">;

@@ -24,19 +24,17 @@ import {
   lastCrashIn,
   podStart,
   listKeyOf,
+  overlapsDespiteForbid,
   runningLogIn,
+  MIN_SLOW_MS,
+  slowAfterMs,
   workloadOf,
 } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
+import { describeExitedHelper } from "./sidecar-not-exiting.ts";
 
 /** How many successes make a reliable history. It's the default `successfulJobsHistoryLimit`. */
 const MIN_RUNS = 3;
-
-/** A Job may run this many times the usual duration. */
-const FACTOR = 3;
-
-/** The lowest threshold, because the duration of short runs varies more. */
-const MIN_WARNING_MS = 15 * 60_000;
 
 /** The wider margin: for few earlier runs, and for Jobs without an owner, whose work may differ. */
 const WIDE_FACTOR = 10;
@@ -69,7 +67,7 @@ export const longRunning: Check<Job> = {
     "Set an `activeDeadlineSeconds` that fits the usual duration.",
   ],
   alertState: "has been running unusually long",
-  thresholds: warningAfter(MIN_WARNING_MS),
+  thresholds: warningAfter(MIN_SLOW_MS),
   severity:
     "warning after three times the usual duration (at least 15m). If the Job has no owner, or fewer than three runs have " +
     "succeeded, the threshold is ten times the usual duration (at least 1h). If no run has succeeded yet, it is 12h, or " +
@@ -95,7 +93,7 @@ export const longRunning: Check<Job> = {
   },
   evaluate(job, cluster, now) {
     const since = runningSince(job);
-    if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_WARNING_MS : MIN_WIDE_WARNING_MS)) return undefined;
+    if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_SLOW_MS : MIN_WIDE_WARNING_MS)) return undefined;
     const history = assessUsualDuration(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
     const { startTime = "", active, ready } = job.status;
@@ -107,7 +105,7 @@ export const longRunning: Check<Job> = {
       ...since,
       thresholds: history.thresholds,
       headline: `Job ${oneLine(job.metadata.name)} is taking much longer than earlier runs`,
-      message: `The Job is still running, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : workloadOf(job).name)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
+      message: `The Job is still running, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : workloadOf(job).name)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}${describeCircumstances(job, cluster)}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
         `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
@@ -163,13 +161,19 @@ function firstRunFinding(
     thresholds: warningAfter(chooseLimit(job)),
     isNormalAtFirst: true,
     headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
-    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare it with`,
+    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare it with${describeCircumstances(job, cluster)}`,
     evidence: [
       `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}, succeeded ${succeeded}`,
     ],
     ...runningLogIn(pods),
     next: [readLog(job), { text: "If it needs that long, give it an activeDeadlineSeconds, or a longer threshold." }],
   };
+}
+
+function describeCircumstances(job: DeepReadonly<Job>, cluster: ClusterView): string {
+  const overlap =
+    ". A later run has started in spite of concurrencyPolicy Forbid, because the CronJob has lost track of this one";
+  return `${describeExitedHelper(job, cluster)}${overlapsDespiteForbid(job, cluster) ? overlap : ""}`;
 }
 
 function chooseLimit(job: DeepReadonly<Job>): number {
@@ -205,8 +209,6 @@ function assessUsualDuration(job: DeepReadonly<Job>, cluster: ClusterView): Usua
   if (!durations) return undefined;
   const { runs, p95Ms } = durations;
   const isRepresentative = runs >= MIN_RUNS && controllerOf(job) !== undefined;
-  const warningMs = isRepresentative
-    ? Math.max(MIN_WARNING_MS, FACTOR * p95Ms)
-    : Math.max(MIN_WIDE_WARNING_MS, WIDE_FACTOR * p95Ms);
+  const warningMs = isRepresentative ? slowAfterMs(p95Ms) : Math.max(MIN_WIDE_WARNING_MS, WIDE_FACTOR * p95Ms);
   return { runs, p95Ms, thresholds: warningAfter(warningMs) };
 }

@@ -22,6 +22,7 @@ import {
   unitOf,
   exitOf,
   explainExit,
+  type ClusterView,
   type FailedRun,
   hasEnded,
   isLeaving,
@@ -113,6 +114,17 @@ export const sidecarNotExiting: Check<Job> = {
     };
   },
 };
+
+/** Returns a sentence to append if the work may be waiting for a container that has exited, such as a proxy. Otherwise returns "". */
+export function describeExitedHelper(job: DeepReadonly<Job>, cluster: ClusterView): string {
+  const first = cluster
+    .podsOf(job.metadata.uid)
+    .map(podWithSidecar)
+    .find((pod) => pod?.mayWork);
+  return first
+    ? `. Container ${join(first.finished)} has exited, and ${join(first.running)} may be waiting for it`
+    : "";
+}
 
 const CONTAINER_STATES = '{range .status.containerStatuses[*]}{.name}{" "}{.state}{"\\n"}{end}';
 

@@ -34,7 +34,10 @@ import {
   explainExit,
   isLeaving,
   isNativeSidecar,
+  MIN_SLOW_MS,
   podStart,
+  slowAfterMs,
+  usualDurationMs,
   stepAfterKill,
   podTimeline,
   unfinishedLog,
@@ -55,7 +58,9 @@ export const initContainer: Check<Job> = {
     "Check that whatever it is waiting for, such as a database or a migration, is available.",
     "Set an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],
-  thresholds: warningAfter(15 * 60_000),
+  thresholds: warningAfter(MIN_SLOW_MS),
+  severity:
+    "warning after 15m. An init container that just keeps running may take three times as long as the work's earlier runs, if that is longer",
   sources: ["https://github.com/y-scope/clp/issues/2043", "https://github.com/argoproj/argo-workflows/issues/14495"],
   reasons: {
     InitContainerCrashLoop: "its init container keeps crashing",
@@ -63,29 +68,22 @@ export const initContainer: Check<Job> = {
     SidecarNotStarted: "its native sidecar does not start",
   },
   kubectlReasons: ["PodInitializing", "CrashLoopBackOff", "BackOff", "OOMKilled", "Error"],
-  evaluate(job, cluster) {
+  evaluate(job, cluster, now) {
     const blocked = cluster
       .podsOf(job.metadata.uid)
       .flatMap((pod) => detectBlockedPod(pod) ?? [])
       .toSorted(bySinceAndPod);
     const [first] = blocked;
     if (!first) return undefined;
-    const { name: container, state, lastState } = first.status;
-    const ended =
-      first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
-        ? undefined
-        : (state?.terminated ?? lastState?.terminated);
-    const run = ended && {
-      pod: first.pod,
-      container,
-      exit: exitOf(first.pod, container, ended),
-      previous: state?.running !== undefined,
-    };
-    const { what, ...steps } = run ? explainExit(run, exitEventMessage(run, cluster)) : whileRunning(first, cluster);
+    const { what, ...steps } = explainBlocked(first, cluster);
+    // Some tools do all their work in an init container. Looking at earlier runs takes time, so that waits until it matters.
+    const isSlow = first.reason === "InitContainerRunning" && now - first.sinceMs >= MIN_SLOW_MS;
+    const usualMs = isSlow ? usualDurationMs(cluster.recordOf(job, cluster.workloadOf(job).key)) : 0;
     return {
       reason: first.reason,
       ...pickSince(first),
-      message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
+      thresholds: warningAfter(slowAfterMs(usualMs)),
+      message: `${PROBLEMS[first.reason](oneLine(first.status.name))}${what && `: it ${what}`}`,
       ...(first.reason === "InitContainerRunning" && {
         headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} is still waiting for its init container`,
       }),
@@ -95,6 +93,24 @@ export const initContainer: Check<Job> = {
     };
   },
 };
+
+function explainBlocked(first: BlockedPod, cluster: ClusterView): ExitExplanation {
+  const { name: container, state, lastState } = first.status;
+  const ended =
+    first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
+      ? undefined
+      : (state?.terminated ?? lastState?.terminated);
+  const run = ended && {
+    pod: first.pod,
+    container,
+    exit: exitOf(first.pod, container, ended),
+    previous: state?.running !== undefined,
+  };
+  const waiting = whileRunning(first, cluster);
+  // The kubelet stops a sidecar that fails its startup probe, and the sidecar may then exit cleanly.
+  const isExplained = !run || (waiting.what !== "" && !run.exit.exitCode);
+  return isExplained ? waiting : explainExit(run, exitEventMessage(run, cluster));
+}
 
 function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView): ExitExplanation {
   const { name } = pod.metadata;

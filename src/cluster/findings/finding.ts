@@ -159,6 +159,8 @@ export interface Finding extends FindingCore {
   readonly workloadKey?: string;
   /** The labels that tell the workload from others of the same owner or name, such as `tenant=acme`. */
   readonly workLabels?: readonly string[];
+  /** One sentence about what has changed in the pod template since the work last succeeded, or that nothing has. */
+  readonly change?: string;
   /** The work usually runs again soon, so this failure raises no alert before then (RFC 3339). */
   readonly alertsFrom?: string;
   /** A later Job that seems to do the same work, and has succeeded. The failure is still listed, but raises no alert. Empty if its name is unknown. */

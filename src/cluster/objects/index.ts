@@ -61,6 +61,7 @@ export {
   lastCrashIn,
   needsEvents,
   remedyForEviction,
+  wasDisrupted,
   whyPodFailed,
 } from "./job/failure.ts";
 export * from "./job/job.ts";
@@ -135,16 +136,23 @@ export {
   graceOfRuns,
   INFO_AFTER_MS,
   isFrequent,
+  MIN_SLOW_MS,
+  nextRunOverdueMs,
+  slowAfterMs,
+  usualDurationMs,
 } from "./job/rhythm.ts";
 export type { LastingFailure } from "./job/input-results.ts";
+export { findChange } from "./job/changes.ts";
+export { SameWork } from "./job/same-work.ts";
 export { RecordOfRuns, type SavedRuns } from "./job/run-record.ts";
 export { type FinishedRun, STOPPED_AFTER_MS, toFinishedRun } from "./job/finished-run.ts";
-export { findLaterSuccess } from "./cronjob/later-success.ts";
+export { findLaterSuccess, overlapsDespiteForbid } from "./cronjob/later-success.ts";
 export {
   annotatedWorkload,
   checkWorkloadAnnotation,
   identifyingLabels,
   isOwnerless,
+  type JobWorkload,
   listKeyOf,
   namePatternOf,
   ownerByPattern,

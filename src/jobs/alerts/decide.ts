@@ -63,7 +63,7 @@ interface RunsOfWorkload {
 }
 
 /**
- * Turns findings into alerts. Warnings about a workload's runs share one alert per cause (see run-alerts.ts). Every
+ * Turns findings into alerts. Warnings about a workload's runs share one alert (see run-alerts.ts). Every
  * other finding, such as a critical one or one with a shared cause, has its own alert for as long as it lasts.
  */
 export class AlertDecider {
@@ -87,7 +87,7 @@ export class AlertDecider {
     const alerts = [...byWorkload].flatMap(([key, own]) => {
       const raising = own.filter((finding) => this.#raises(finding, own, now));
       const single = raising.filter((finding) => !sharesAlert(finding)).map((finding) => this.#alertOf(finding));
-      const known = earlier.get(key) ?? earlier.get(workloads.get(key)?.formerKey ?? key) ?? [];
+      const known = earlier.get(key) ?? [];
       const runs = { known, findings: own.filter(isAboutRun), raising: raising.filter(sharesAlert) };
       return [...single, ...this.#alertsOfRuns(key, runs, now)];
     });

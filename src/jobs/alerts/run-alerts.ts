@@ -1,12 +1,12 @@
-// Decides the alerts about the runs of one workload. A backup can't pull its image and then hits its deadline: those are two phases of one
-// problem, so StalewatchJobStuck covers StalewatchJobFailed. Someone fixes the image, and the next run crashes: that's a new cause, so
-// StalewatchJobFailed fires on its own, and StalewatchJobStuck ends.
+// Decides the alerts about the runs of one workload. A backup can't pull its image, so it blocks the next run, and then it hits its
+// deadline. Those are phases of one problem, so the first alert goes on under its name, and the latest finding supplies its text.
+// A later phase has an alert too, which the first one covers: the rules only select it if the user has lowered or delayed that one.
 //
-// An alert holds while a finding shows its cause, or while a replacement retries the failed Job. A success or a silence ends it for good.
-// Otherwise, the table of problems remembers it for as long as it takes to replace a Job.
+// The first alert holds while any finding shows trouble, or while a replacement retries the failed Job. A success or a silence ends it
+// for good. Otherwise, the table of problems remembers it for as long as it takes to replace a Job.
 import { alertedCheckOf, alertStateOf, jobFailed } from "../../checks/index.ts";
 import { byAge, causeFirst, type CheckId, type Finding, JOB_ALERTS } from "../../cluster/findings/index.ts";
-import { createdAtOf, hasHitDeadline, isOutcome, MIN_CAUSE_MS, type WorkloadRecord } from "../evaluation/workloads.ts";
+import { createdAtOf, MIN_CAUSE_MS, type WorkloadRecord } from "../evaluation/workloads.ts";
 import type { RunPhase, WorkloadAlert } from "./workload-alert.ts";
 
 const RETRIED = "is being retried";
@@ -16,7 +16,7 @@ export interface RaisedAlert extends RunPhase, Pick<WorkloadAlert, "name" | "che
 
 export interface RunAlerts {
   readonly holding: readonly WorkloadAlert[];
-  /** The earlier alerts that have ended for good, or were replaced by one with a new cause. */
+  /** The earlier alerts that have ended for good. */
   readonly ended: readonly RaisedAlert[];
 }
 
@@ -42,16 +42,14 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): Ru
   const counts = ({ deleted, owner }: Finding): boolean => !(isRepaired && deleted && owner.kind !== "CronJob");
   const facts = { ...all, raising: all.raising.filter(counts) };
   const current = all.findings.filter((finding) => counts(finding) && showsTrouble(finding, now));
-  const byCause = Map.groupBy(current, (finding) => findCause(finding, record, all.earlier));
   const lasting = all.earlier.filter((alert) => lasts(alert, record, facts));
   const raised = raiseAlerts(lasting, record, facts);
-  const holding = raised.filter(({ cause }) => {
-    return byCause.has(cause) || (cause === jobFailed.id && isReplacementActive && !isRepaired);
-  });
-  const described = holding.map((alert): WorkloadAlert => {
-    const finding = chooseQuotedFinding(byCause.get(alert.cause) ?? [], facts.raising);
-    const isRetried =
-      isReplacementActive && alert.cause === jobFailed.id && finding?.object.uid !== record.inherited?.uid;
+  const isRetrying = isReplacementActive && !isRepaired;
+  const described = raised.flatMap((alert): WorkloadAlert | [] => {
+    const first = findFirstPhase(alert, raised, record, all.installedMs);
+    const phases = { isFirst: first === alert, current, raising: facts.raising, isRetrying };
+    const { finding, isRetried } = findLatestPhase(alert, record, phases);
+    if (!finding && !isRetried) return [];
     if (finding && alertedCheckOf(finding) === alert.check) alert.message = causeFirst(finding);
     const { name, check, sinceMs, isShared, ...phase } = alert;
     return {
@@ -61,7 +59,7 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): Ru
       sinceMs,
       severity: "warning",
       cause: "",
-      coveredBy: findCover(alert, holding, all.installedMs),
+      coveredBy: first === alert ? "" : first.name,
       ...describe(alert, finding, isRetried),
       finding,
       retriedBy: isRetried ? record.inherited?.job : undefined,
@@ -70,6 +68,26 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): Ru
     };
   });
   return { holding: described, ended: all.earlier.filter((alert) => !raised.includes(alert)) };
+}
+
+interface Phases extends Pick<FactsAboutRuns, "raising"> {
+  readonly isFirst: boolean;
+  /** The findings that show trouble. */
+  readonly current: readonly Finding[];
+  readonly isRetrying: boolean;
+}
+
+/** Returns what keeps an alert going. The first one follows every phase, unless it's about a stuck run that a success has overtaken. */
+function findLatestPhase(
+  { check, sinceMs }: RaisedAlert,
+  { lastSuccessMs = Number.NEGATIVE_INFINITY, inherited }: WorkloadRecord,
+  { isFirst, current, raising, isRetrying }: Phases,
+): { readonly finding: Finding | undefined; readonly isRetried: boolean } {
+  const follows = (other: CheckId): boolean => other === check || (isFirst && sinceMs >= lastSuccessMs);
+  const followed = current.filter((finding) => follows(alertedCheckOf(finding)));
+  const finding = chooseQuotedFinding(followed, raising);
+  const isOfPredecessor = !finding || (finding.state === "failed" && finding.object.uid !== inherited?.uid);
+  return { finding, isRetried: isRetrying && follows(jobFailed.id) && isOfPredecessor };
 }
 
 /** Returns the alert, and those of its stand-ins, which it covers. */
@@ -92,45 +110,31 @@ function showsTrouble({ state, severity, silencedUntil, since, laterSuccess }: F
   return state !== "pending" || now - Date.parse(since ?? "") >= MIN_CAUSE_MS;
 }
 
-/** Returns the check that explains a finding: its own, or for a mere outcome, whatever was wrong with the runs before. */
-function findCause(finding: Finding, { deadlines, latest }: WorkloadRecord, alerts: readonly RaisedAlert[]): CheckId {
-  const check = alertedCheckOf(finding);
-  if (!isOutcome(finding)) return check;
-  const before = hasHitDeadline(finding) ? deadlines?.find(({ uid }) => uid === finding.object.uid) : latest;
-  return before?.check ?? alerts.find((alert) => alert.check === check)?.cause ?? check;
-}
-
 /**
  * Whether an alert continues, because neither a success nor a silence has ended it. A run that stays stuck despite a
  * later success keeps its alert.
  */
 function lasts(alert: RaisedAlert, record: WorkloadRecord, facts: FactsAboutRuns): boolean {
-  const { earlier, findings, raising, sinceMsOf } = facts;
+  const { findings, raising, sinceMsOf } = facts;
   const isOwn = (finding: Finding): boolean => alertedCheckOf(finding) === alert.check;
   if (findings.some((one) => isOwn(one) && one.silencedUntil !== undefined) && !raising.some(isOwn)) return false;
   const successMs = record.lastSuccessMs ?? Number.NEGATIVE_INFINITY;
   if (alert.sinceMs >= successMs) return true;
-  const lasting = raising.filter((finding) => findCause(finding, record, earlier) === alert.cause);
+  const lasting = raising.filter(isOwn);
   // Trouble after a success is new, even if an earlier Job still has the same.
   return lasting.length > 0 && lasting.every((finding) => sinceMsOf(finding) < successMs);
 }
 
-/** Adds an alert for each check that raises one. A new cause replaces that check's alert. */
+/** Adds an alert for each check that raises one. */
 function raiseAlerts(
   lasting: readonly RaisedAlert[],
   record: WorkloadRecord,
   facts: FactsAboutRuns,
 ): readonly RaisedAlert[] {
-  let alerts = lasting;
-  const byCheck = Map.groupBy(facts.raising.toSorted(byAge), alertedCheckOf);
-  for (const [check, findings] of byCheck) {
-    const causes = findings.map((finding) => findCause(finding, record, alerts));
-    // A crash beside a stuck run's deadline is a problem of its own.
-    const cause = causes.includes(check) ? check : (causes.at(-1) ?? check);
-    const own = findings.filter((_, index) => causes[index] === cause);
-    const known = alerts.find((alert) => alert.check === check);
-    const alert = known?.cause === cause ? known : newAlert({ check, cause }, own, record, facts);
-    if (alert !== known) alerts = [...alerts.filter((other) => other !== known), alert];
+  const alerts = [...lasting];
+  for (const [check, findings] of Map.groupBy(facts.raising.toSorted(byAge), alertedCheckOf)) {
+    const alert = alerts.find((other) => other.check === check) ?? newAlert(check, findings, record, facts);
+    if (!alerts.includes(alert)) alerts.push(alert);
     for (const finding of findings) {
       if (finding.check === check || alert.standIns.some((other) => other.check === finding.check)) continue;
       alert.standIns = [...alert.standIns, { name: alertNameOf(finding.check, finding), check: finding.check }];
@@ -141,7 +145,7 @@ function raiseAlerts(
 
 /** Creates an alert. `findings` must not be empty, and has the oldest first. */
 function newAlert(
-  { check, cause }: Pick<RaisedAlert, "check" | "cause">,
+  check: CheckId,
   findings: readonly Finding[],
   { lastSuccessMs = Number.NEGATIVE_INFINITY }: WorkloadRecord,
   { sinceMsOf, installedMs }: FactsAboutRuns,
@@ -151,24 +155,22 @@ function newAlert(
   // A streak may reach back before the installation. If it had no alert then, a Job that fails afterwards is news.
   const isNews = sinceMsOf(first) < installedMs && first.state === "failed" && createdAtOf(first) >= installedMs;
   const sinceMs = isNews ? createdAtOf(first) : sinceMsOf(first);
-  return {
-    name: alertNameOf(check, first),
-    check,
-    cause,
-    sinceMs,
-    message: causeFirst(first),
-    standIns: [],
-  };
+  return { name: alertNameOf(check, first), check, sinceMs, message: causeFirst(first), standIns: [] };
 }
 
 /**
- * Returns the name of the earlier alert that covers this one, or "". The first alert for a cause covers its later
- * phases. One from before the installation doesn't cover newer ones, because it only appears in StalewatchOldFindings.
+ * Returns the alert with which this one's problem began. A success in between starts a new problem. So does the installation, because
+ * an alert from before it only appears in StalewatchOldFindings.
  */
-function findCover(alert: RaisedAlert, all: readonly RaisedAlert[], installedMs: number): string {
-  const isOld = ({ sinceMs }: RaisedAlert): boolean => sinceMs < installedMs;
-  const first = all.find((other) => other.cause === alert.cause && isOld(other) === isOld(alert)) ?? alert;
-  return first === alert ? "" : first.name;
+function findFirstPhase(
+  alert: RaisedAlert,
+  all: readonly RaisedAlert[],
+  { lastSuccessMs = Number.NEGATIVE_INFINITY }: WorkloadRecord,
+  installedMs: number,
+): RaisedAlert {
+  const isSameProblem = ({ sinceMs }: RaisedAlert): boolean =>
+    [lastSuccessMs, installedMs].every((ms) => sinceMs < ms === alert.sinceMs < ms);
+  return all.find(isSameProblem) ?? alert;
 }
 
 /**

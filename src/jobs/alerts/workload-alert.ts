@@ -41,15 +41,13 @@ export interface WorkloadAlert {
 }
 
 export interface RunPhase {
-  /** The check that explains the alert. That differs from its own for a later phase, such as the deadline that a stuck run hits. */
-  readonly cause: CheckId;
   /** The message of the latest finding from the alert's own check. */
   message: string;
   /** A finding that alerts as another check, such as `crash-loop`, also has an alert of its own, for users who have muted this one. */
   standIns: readonly Pick<WorkloadAlert, "name" | "check">[];
 }
 
-export interface AlertSubject extends Pick<Finding, "owner" | "reason" | "workLabels"> {
+export interface AlertSubject extends Pick<Finding, "owner" | "reason" | "workLabels" | "change"> {
   readonly object: Pick<Finding["object"], "kind" | "name">;
 }
 
@@ -91,13 +89,14 @@ export const savedAlert: SavedDetail<WorkloadAlert> = {
         owner: subject.owner,
         reason: subject.reason,
         workLabels: subject.workLabels,
+        change: subject.change && messageLabel(subject.change),
       },
     };
   },
   restore(saved) {
     if (!hasFields(saved, TEXTS)) return undefined;
     const { phase, restored } = saved;
-    const hasPhase = hasFields(phase, { cause: "string", message: "string" }) && Array.isArray(phase["standIns"]);
+    const hasPhase = hasFields(phase, { message: "string" }) && Array.isArray(phase["standIns"]);
     const hasSubject = isRecord(restored) && isRecord(restored["object"]) && isRecord(restored["owner"]);
     const isValid = (phase === undefined || hasPhase) && (restored === undefined || hasSubject);
     return isValid ? (saved as unknown as WorkloadAlert) : undefined;

@@ -16,10 +16,10 @@ import {
   hasStarted,
   type LabelRef,
   listKeyOf,
+  type SameWork,
   lookupResources,
   stemOfEvent,
   typeKey,
-  workloadOf,
 } from "../../cluster/objects/index.ts";
 
 /**
@@ -64,20 +64,28 @@ export function isAboutSuspect(dependency: Dependency): boolean {
   return dependency.startsWith(EVENTS_ABOUT) || dependency.startsWith(PODS);
 }
 
+type Workloads = Pick<SameWork, "workloadOf">;
+
 const JOB = typeKey(resources.jobs);
 
 /** Returns the keys under which other Jobs read this one. A Job that hasn't started never changes their findings. */
-function listSiblingKeys(job: DeepReadonly<Job>): readonly (string | undefined)[] {
+function listSiblingKeys(job: DeepReadonly<Job>, workloads: Workloads): readonly (string | undefined)[] {
   if (isUndecodable(job) || !hasStarted(job)) return [];
-  const { key, provenKey } = workloadOf(job);
+  const { key, provenKey } = workloads.workloadOf(job);
   return [...new Set([listKeyOf(job), ...(isFinishedJob(job) ? [key, provenKey] : [])])];
 }
 
-function listChangeKeys(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
+function listChangeKeys(
+  resource: Resource,
+  object: DeepReadonly<KubeObject>,
+  withLabels: boolean,
+  workloads: Workloads,
+): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
   if (resource === lookupResources.nodes || resource === resources.cronJobs) all.push(byType(resource));
-  const owners = typeKey(resource) === JOB ? listSiblingKeys(object as DeepReadonly<Job>) : [controllerOf(object)?.uid];
+  const owners =
+    typeKey(resource) === JOB ? listSiblingKeys(object as DeepReadonly<Job>, workloads) : [controllerOf(object)?.uid];
   for (const owner of owners) if (owner !== undefined) all.push(byOwner(resource, owner));
   if (withLabels)
     for (const [label, value] of Object.entries(labels)) all.push(byLabel(resource, { namespace, label, value }));
@@ -108,6 +116,11 @@ export class Dependencies {
    * object.
    */
   #labels = 0;
+  readonly #workloads: Workloads;
+
+  constructor(workloads: Workloads) {
+    this.#workloads = workloads;
+  }
 
   /** Replaces the dependencies of the evaluated object with this key. */
   set(key: string, dependencies: ReadonlySet<Dependency>): void {
@@ -127,7 +140,9 @@ export class Dependencies {
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (this.#types.size === 0 || !this.#types.has(typeKeys.getOrInsertComputed(resource, () => typeKey(resource))))
       return [];
-    return listChangeKeys(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
+    return listChangeKeys(resource, object, this.#labels > 0, this.#workloads).filter((dependency) =>
+      this.#dependents.has(dependency),
+    );
   }
 
   #add(dependency: Dependency, key: string): void {

@@ -37,10 +37,11 @@ import {
   annotatedWorkload,
   type ClusterView,
   conditionOf,
+  findChange,
   findLaterSuccess,
-  workloadOf,
 } from "../../cluster/objects/index.ts";
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
+import { withUnknownCondition } from "./unknown-condition.ts";
 import { MIN_CAUSE_MS, type JobTrouble } from "./workloads.ts";
 
 /**
@@ -108,7 +109,7 @@ export function evaluateObject<T extends KubeObject>(
 }
 
 interface CheckMatch extends JobProblem {
-  readonly check: Pick<CheckInfo, "id" | "reasons">;
+  readonly check: Pick<CheckInfo, "id" | "reasons" | "isAboutCleanup">;
   readonly thresholds: AgeThresholds;
 }
 
@@ -127,9 +128,11 @@ interface CheckContext<T extends KubeObject> {
 function findFirstMatch<T extends KubeObject>(stage: CheckStage<T>, context: CheckContext<T>): CheckMatch | undefined {
   const { subject, cluster, now, rules, earlier, times } = context;
   const { object } = subject;
+  const job = jobOf(subject);
   for (const check of stage.checks) {
     const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, earlier);
-    const dated = found && withInheritedAge(withEarlyWarning(found, check, rules), check, context);
+    const told = found && job ? withUnknownCondition(found, job) : found;
+    const dated = told && withInheritedAge(withEarlyWarning(told, check, rules), check, context);
     const raw = dated && withAlertThreshold(dated, check, context);
     // Only objects in dumps have invalid times.
     if (!raw || Number.isNaN(raw.sinceMs)) {
@@ -140,9 +143,7 @@ function findFirstMatch<T extends KubeObject>(stage: CheckStage<T>, context: Che
     const thresholds = raw.annotatedThresholds ?? thresholdsFor(object, defaults, cluster, rules);
     times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
     if (raw.isNormalAtFirst && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
-    const silence = isJobType(subject.resource)
-      ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
-      : silenceOf(object, check.id, now);
+    const silence = job ? silenceOfJob(job, check.id, cluster, now) : silenceOf(object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs, briefUntil(raw, thresholds));
     const finding = toFinding({ check, raw, thresholds }, silence, context);
     return { check, raw, thresholds, finding, finalHeadline: writeHeadline({ check, raw }, finding.object, "stuck") };
@@ -306,11 +307,8 @@ function toFinding<T extends KubeObject>(
   const { kind } = resource;
   const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
   const state = findingState(raw, severity !== undefined);
-  // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
-  const success =
-    severity && isJobType(resource)
-      ? findLaterSuccess(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, cluster)
-      : undefined;
+  // Comparing a Job with other runs takes time, and pending findings raise no alert.
+  const { success, change, lines } = compareWithRuns(severity && jobOf(subject), check, cluster);
   const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
   const owner = raw.owner ?? controllerOf(object) ?? { kind, name };
   return {
@@ -326,14 +324,9 @@ function toFinding<T extends KubeObject>(
     ageSeconds: ageSeconds(raw.sinceMs, now),
     timeline: timelineOf(resource, object, cluster),
     message: raw.message,
-    evidence: [
-      ...raw.evidence,
-      ...(success ? [`Job ${oneLine(`${namespace}/${success.job}`)}, a later run, has succeeded`] : []),
-      ...silence.remarks,
-      ...silence.mistakes,
-    ],
+    evidence: [...raw.evidence, ...lines, ...silence.remarks, ...silence.mistakes],
     next: raw.next,
-    ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail }),
+    ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail, change }),
     ...omitUndefined({
       sharedText: raw.sharedText || undefined,
       activeJobs: raw.activeJobs,
@@ -352,20 +345,32 @@ function toFinding<T extends KubeObject>(
     }),
     ...(now < briefUntil(raw, thresholds) && { endsSoon: true }),
     ...silenceFields(silence),
-    ...workloadFields(resource, object, owner),
+    ...workloadFields(context, owner),
     ...alertsFromField(raw, context, check.id),
   };
 }
 
-function workloadFields(
-  resource: Pick<Resource, "group" | "kind">,
-  object: DeepReadonly<KubeObject>,
+/** Returns what other runs show about a Job, and the evidence for that. */
+function compareWithRuns(
+  job: DeepReadonly<Job> | undefined,
+  { isAboutCleanup }: CheckMatch["check"],
+  cluster: ClusterView,
+): { readonly success?: object | undefined; readonly change?: string | undefined; readonly lines: readonly string[] } {
+  if (!job) return { lines: [] };
+  const success = findLaterSuccess(job, cluster);
+  const change = isAboutCleanup ? undefined : findChange(job, cluster);
+  const later =
+    success && `Job ${oneLine(`${job.metadata.namespace ?? ""}/${success.job}`)}, a later run, has succeeded`;
+  return { success, change, lines: [change ?? [], later ?? []].flat() };
+}
+
+function workloadFields<T extends KubeObject>(
+  { subject: { resource, object }, cluster }: CheckContext<T>,
   owner: Finding["owner"],
 ): Pick<Finding, "workload" | "workloadKey" | "workLabels"> {
   const isCronJob = resource.kind === resources.cronJobs.kind && resource.group === resources.cronJobs.group;
-  const workload = isJobType(resource)
-    ? workloadOf(object as DeepReadonly<Job>)
-    : isCronJob && annotatedWorkload(object);
+  const job = jobOf({ resource, object });
+  const workload = job ? cluster.workloadOf(job) : isCronJob && annotatedWorkload(object);
   if (!workload) return {};
   const { key, name, labels = [] } = workload;
   const isPlain = key === `${object.metadata.namespace ?? ""}/${owner.kind}/${name}`;
@@ -402,8 +407,15 @@ function versionRead(resource: Pick<Resource, "group" | "version">, object: Deep
   return "apiVersion" in object && typeof object.apiVersion === "string" ? object.apiVersion : apiVersionOf(resource);
 }
 
-function isJobType({ group, kind }: Pick<Resource, "group" | "kind">): boolean {
-  return kind === resources.jobs.kind && group === resources.jobs.group;
+/** Returns the object if it's a Job. */
+function jobOf(subject: {
+  readonly resource: Pick<Resource, "group" | "kind">;
+  readonly object: DeepReadonly<KubeObject>;
+}): DeepReadonly<Job> | undefined {
+  const { group, kind } = subject.resource;
+  return kind === resources.jobs.kind && group === resources.jobs.group
+    ? (subject.object as DeepReadonly<Job>)
+    : undefined;
 }
 
 export function timelineOf(
@@ -411,7 +423,7 @@ export function timelineOf(
   object: DeepReadonly<KubeObject>,
   cluster: Pick<ClusterView, "podsOf">,
 ): Finding["timeline"] {
-  const job = isJobType(resource) ? (object as DeepReadonly<Job>) : undefined;
+  const job = jobOf({ resource, object });
   const pods = job?.status.startTime === undefined ? [] : cluster.podsOf(job.metadata.uid);
   const steps = [
     ["created", object.metadata.creationTimestamp],

@@ -21,6 +21,7 @@ import {
   type ReadGap,
   isExplainedByStatus,
   jobsOfWorkload,
+  type JobWorkload,
   type LabelRef,
   type FailureEvent,
   lookupResources,
@@ -31,7 +32,6 @@ import {
   type RecordOfRuns,
   stemOf,
   typeOfOwner,
-  workloadOf,
 } from "../../cluster/objects/index.ts";
 import {
   byLabel,
@@ -142,14 +142,18 @@ export class EvaluationView implements ClusterView {
     return runs.causeOf(job, read?.words);
   }
 
+  workloadOf(job: DeepReadonly<Job>): JobWorkload {
+    return this.#parts.workloads.workloadOf(job);
+  }
+
   recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns {
-    const { provenKey } = workloadOf(job);
-    (key === provenKey ? this.#dependencies : this.#siblings).add(byOwner(resources.jobs, key));
+    const own = this.workloadOf(job);
+    (key === own.provenKey ? this.#dependencies : this.#siblings).add(byOwner(resources.jobs, key));
     return this.#parts.workloads.completeRunsOf(key, () => {
       // A name without a generated part belongs to this Job alone.
-      const isAlone = key !== workloadOf(job).key && !key.includes("*");
+      const isAlone = key !== own.key && !key.includes("*");
       const others = isAlone ? [] : jobsOfWorkload(job, this);
-      return [job, ...others.filter((other) => key !== provenKey || workloadOf(other).provenKey === key)];
+      return [job, ...others.filter((other) => this.workloadOf(other)[key === own.key ? "key" : "provenKey"] === key)];
     });
   }
 

@@ -77,7 +77,7 @@ export class Evaluator {
   readonly type: EvaluatedType;
   /** Empty unless the type is Job. */
   readonly runs: RunMemory;
-  readonly dependencies: Dependencies = new Dependencies();
+  readonly dependencies: Dependencies;
   readonly #options: EvaluatorOptions;
   readonly #findings: TypeFindings;
   readonly #observed: Map<string, ObservedStates> = new Map();
@@ -91,6 +91,7 @@ export class Evaluator {
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
+    this.dependencies = new Dependencies(options.findings.workloads);
     this.runs = options.runs ?? new RunMemory(options.keepsDeletedFailures);
     this.#options = options;
     this.#findings = options.findings.of(type.resource);

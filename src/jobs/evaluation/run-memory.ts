@@ -29,13 +29,15 @@ import {
   findFailureEvent,
   MAX_EVENTS_AGE_MS,
   type PodFailure,
-  workloadOf,
 } from "../../cluster/objects/index.ts";
 import { MIN_CAUSE_MS } from "./workloads.ts";
 
 /** Limits of the maps, a few megabytes each. */
 const MAX_FAILURES = 5_000;
 const MAX_KEPT = 2_000;
+
+/** Choosing what to forget means looking at every kept Job, so we choose this many at once. */
+const EVICTION_BATCH = 100;
 
 /** Clocks differ, so the Job controller may delete the pods this long before their deadline. */
 const BEFORE_DEADLINE_MS = 5_000;
@@ -103,6 +105,8 @@ export class RunMemory {
   readonly #evidence: BoundedMap<string, JobEvidence> = new BoundedMap(MAX_FAILURES);
   /** Failed Jobs that are or may soon be removed, by their keys, the oldest first. */
   readonly #kept: Map<string, KeptJob> = new Map();
+  /** The Jobs to forget when more room is needed, the first one last. */
+  #nextToForget: KeptJob[] = [];
   readonly #keepsDeleted: boolean;
 
   /** With `keepsDeleted`, it treats each deletion of a failed Job like one by its TTL. */
@@ -170,14 +174,11 @@ export class RunMemory {
    * Forgets an old Job in the namespace that has the most, so that a mass failure only displaces its own. One that still
    * exists goes first, because its finding doesn't need this memory yet.
    */
-  #makeRoom(): string | undefined {
-    const byNamespace = Map.groupBy(this.#kept.values(), ({ job }) => job.metadata.namespace);
-    const largest = byNamespace.values().reduce((a, b) => (b.length > a.length ? b : a));
-    const older = largest.slice(0, Math.ceil(largest.length / 2));
-    const evicted = older.find(({ job }) => !isDeleting(job)) ?? older[0];
-    const key = keyOf((evicted as KeptJob).job.metadata);
-    this.#kept.delete(key);
-    return key;
+  #makeRoom(): string {
+    if (this.#nextToForget.length === 0) this.#nextToForget = chooseToForget(this.#kept.values());
+    const kept = this.#nextToForget.pop() as KeptJob;
+    const key = keyOf(kept.job.metadata);
+    return this.#kept.get(key) === kept && this.#kept.delete(key) ? key : this.#makeRoom();
   }
 
   /** Keeps the failure of a Job that exists, whoever deletes it. */
@@ -222,7 +223,7 @@ export class RunMemory {
    */
   removedJob(
     key: string,
-    cluster: Pick<ClusterView, "find" | "ownerOf" | "recordOf">,
+    cluster: Pick<ClusterView, "find" | "ownerOf" | "recordOf" | "workloadOf">,
     now: number,
   ): RemovedJob | undefined {
     const kept = this.#kept.get(key);
@@ -232,7 +233,7 @@ export class RunMemory {
     const { job } = kept;
     if (!isRemoved(kept)) return undefined;
     const deletedBy = deleterOf(kept);
-    const expectedMs = expectedWithinMs(job, cluster.recordOf(job, workloadOf(job).key));
+    const expectedMs = expectedWithinMs(job, cluster.recordOf(job, cluster.workloadOf(job).key));
     const untilMs = kept.untilMs - INFO_AFTER_MS + expectedMs;
     const owner = findOwner(job, cluster);
     if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs, deletedBy };
@@ -286,6 +287,17 @@ export class RunMemory {
     // The owner's type may not be cached yet.
     if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + INFO_AFTER_MS;
   }
+}
+
+function chooseToForget(all: Iterable<KeptJob>): KeptJob[] {
+  const ranked = [...Map.groupBy(all, ({ job }) => job.metadata.namespace).values()].flatMap((own) =>
+    own
+      .slice(0, Math.ceil(own.length / 2))
+      .sort((a, b) => Number(isDeleting(a.job)) - Number(isDeleting(b.job)))
+      .map((kept, index) => ({ kept, left: own.length - index })),
+  );
+  const first = ranked.sort((a, b) => b.left - a.left).slice(0, EVICTION_BATCH);
+  return first.map(({ kept }) => kept).reverse();
 }
 
 function hasTtl({ spec }: DeepReadonly<Job>): boolean {

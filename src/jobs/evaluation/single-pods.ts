@@ -196,6 +196,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     lastFailureOf: () => undefined,
     failureEventOf: () => undefined,
     hasScheduledAfter: () => false,
+    workloadOf: (job) => cluster.workloadOf(job),
     recordOf: (job, key) => cluster.recordOf(job, key),
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),

@@ -1,6 +1,6 @@
 // Jobs get deleted and replaced all the time, so what is known about a workload is kept here, and not with any of its Jobs. For example, an
 // operator replaces a Job that can't pull its image every eight minutes. No Job reaches the threshold of ten, but each inherits the
-// trouble of the one before it, so the second one does. objects/job/workload.ts defines which Jobs are the same workload.
+// trouble of the one before it, so the second one does. objects/job/same-work.ts decides which Jobs are the same workload.
 //
 // A record of runs ends only when it's the least recently used one. Trouble ends with a success, with a pod that runs if it was a wait,
 // or when AlertDecider finds that nothing has continued it.
@@ -12,12 +12,15 @@ import { type CheckId, type Finding, workloadKeyOf } from "../../cluster/finding
 import {
   conditionOf,
   createdMs,
+  type FinishedRun,
   finishedSince,
   hasFixedName,
   isDeleting,
   isHook,
   isRunOfCronJob,
+  type JobWorkload,
   RecordOfRuns,
+  SameWork,
   type SavedRuns,
   toFinishedRun,
   workloadOf,
@@ -34,9 +37,6 @@ export const MIN_CAUSE_MS = 20_000;
 
 /** A replacement counts as repaired once it has run twice as long as the Job that failed, and at least this long, as for `crash-loop`. */
 const MIN_REPAIRED_MS = 10 * 60_000;
-
-/** Only Jobs with guessed names keep their findings after a later failure, and a few of them are enough to keep an alert going. */
-const MAX_DEADLINES = 10;
 
 /** A Job passes through these findings while its deadline ends it, so they don't replace what was wrong before. */
 const WHILE_ENDING: ReadonlySet<CheckId> = new Set<CheckId>([
@@ -62,14 +62,10 @@ export interface JobTrouble {
 /** The current trouble of a workload. All times are wall time in milliseconds. */
 export interface WorkloadRecord {
   readonly key: string;
-  /** The key under which 0.8.0 saved this record and its alerts. */
-  readonly formerKey?: string;
   /** The latest trouble, when it was last seen, and when its Job was created. */
   latest?: (JobTrouble & { readonly seenMs: number; readonly createdMs?: number }) | undefined;
   /** The trouble that a replacement has taken over. `job` and `uid` are those of the replacement. */
   inherited?: JobTrouble | undefined;
-  /** The last Jobs that were stuck until their deadline, and on what. */
-  deadlines?: readonly Pick<JobTrouble, "uid" | "check">[];
   lastSuccessMs?: number | undefined;
 }
 
@@ -81,7 +77,20 @@ export class WorkloadRecords {
   readonly #records: BoundedMap<string, WorkloadRecord> = new BoundedMap(MAX_RECORDS);
   readonly #runs: BoundedMap<string, RecordOfRuns> = new BoundedMap(MAX_RECORDS);
   readonly #completed: WeakSet<RecordOfRuns> = new WeakSet();
+  /** The last success of each CronJob that has no record. A TTL may delete it before a run fails and is compared with it. */
+  readonly #lastSuccesses: BoundedMap<string, FinishedRun> = new BoundedMap(MAX_RECORDS);
+  readonly #sameWork: SameWork = new SameWork({
+    hasRun: (key) =>
+      (this.#runs.peek(key) ?? (this.#hasHiddenKeys ? this.#runs.peek(hiddenKey(key)) : undefined)) !== undefined,
+    hasTrouble: (key) => this.#records.peek(key) !== undefined || Boolean(this.#runs.peek(key)?.failures.length),
+    onRenamed: (from, to) => this.runsOf(to).addMissing(this.runsOf(from).recent),
+  });
   #hasHiddenKeys = false;
+
+  /** See `ClusterView.workloadOf`. */
+  workloadOf(job: DeepReadonly<Job>): JobWorkload {
+    return this.#sameWork.workloadOf(job);
+  }
 
   get(key: string): WorkloadRecord | undefined {
     return this.#records.get(key);
@@ -111,6 +120,8 @@ export class WorkloadRecords {
       record.restore(hidden);
       this.#runs.delete(hidden.key);
     }
+    const lastSuccess = this.#lastSuccesses.peek(key);
+    if (lastSuccess) record.lastSuccess = lastSuccess;
     this.#runs.set(key, record);
     return record;
   }
@@ -121,6 +132,11 @@ export class WorkloadRecords {
     this.#hasHiddenKeys ||= runs.some(({ key }) => isHidden(key));
     const names = new Map(this.#hasHiddenKeys ? this.allRuns().map(({ key }) => [hiddenKey(key), key]) : []);
     for (const saved of runs) this.runsOf(names.get(saved.key) ?? saved.key).restore(saved);
+    const troubled = new Set(workloads.map(({ key }) => key));
+    for (const { key, recent, failures } of runs.filter((saved) => troubled.has(saved.key)))
+      for (const { job, hasFailed } of [...failures, ...recent]) if (hasFailed) this.#sameWork.restore(job, key);
+    for (const { key, latest, inherited } of workloads)
+      for (const trouble of [latest, inherited]) if (trouble) this.#sameWork.restore(trouble.job, key);
   }
 
   /** Like `runsOf`, and adds the workload's Jobs that exist, in case the record began after them. Reads those only once per record. */
@@ -144,7 +160,7 @@ export class WorkloadRecords {
   outlivesDeletion(job: DeepReadonly<Job>): boolean {
     if (isHook(job)) return true;
     const run = toFinishedRun(job);
-    const record = this.#runs.peek(workloadOf(job).key);
+    const record = this.#runs.peek(this.workloadOf(job).key);
     if (!run || !record || record.successAfter(run)) return false;
     const recurs = controllerOf(job) !== undefined || record.lastSuccess !== undefined;
     return record.streakUntil(run).count >= (recurs ? 2 : 3);
@@ -157,7 +173,7 @@ export class WorkloadRecords {
 
   /** Call this for each state of a Job, because a TTL may delete it before it is evaluated. */
   observe(job: DeepReadonly<Job>): void {
-    const { key, provenKey } = workloadOf(job);
+    const { key, provenKey } = this.workloadOf(job);
     if (!isFinishedJob(job)) {
       if (!job.status.ready && hasFixedName(job)) this.runsOf(provenKey).noteStart(job);
       return;
@@ -166,13 +182,21 @@ export class WorkloadRecords {
     const own = provenKey === key ? undefined : this.#runs.peek(provenKey);
     if (own) this.runsOf(key).reopenFailures(job, own);
     // A CronJob's schedule and status say as much as its successes would, so thousands of healthy CronJobs need no records.
-    if (hasSucceeded && isRunOfCronJob(job) && key.includes("/CronJob/")) this.#runs.get(key)?.add(job);
+    if (hasSucceeded && isRunOfCronJob(job) && key.includes("/CronJob/")) this.#addScheduledSuccess(key, job);
     else this.runsOf(key).add(job);
     if (hasSucceeded) this.#noteSuccess(job);
     if (provenKey === key) return;
     // Most Jobs with a guessed name are the only ones with it, so their records would crowd out the others.
     if (hasSucceeded && !provenKey.includes("*")) this.#runs.delete(provenKey);
     else this.runsOf(provenKey).add(job);
+  }
+
+  #addScheduledSuccess(key: string, job: DeepReadonly<Job>): void {
+    this.#runs.get(key)?.add(job);
+    const last = this.#lastSuccesses.peek(key);
+    const isKnown = last !== undefined && (last.job === job.metadata.name || last.createdMs > createdMs(job));
+    const run = isKnown ? undefined : toFinishedRun(job);
+    if (run) this.#lastSuccesses.set(key, run);
   }
 
   #noteSuccess(job: DeepReadonly<Job>): void {
@@ -189,23 +213,13 @@ export class WorkloadRecords {
     if (!isTrouble(finding, now)) return;
     const key = workloadKeyOf(finding);
     const { name: job, uid } = finding.object;
-    const record = this.get(key) ?? this.#inheritSaved(key, uid) ?? this.set({ key });
+    const record = this.get(key) ?? this.set({ key });
     if (!isNews(finding, record)) return;
-    const { latest, deadlines = [] } = record;
+    const { latest } = record;
     const isRecent = latest !== undefined && (latest.uid === uid || now - latest.seenMs <= REPLACED_WITHIN_MS);
     const own = { check: alertedCheckOf(finding), sinceMs: Date.parse(finding.since ?? "") };
     const { check, sinceMs } = isRecent && isOutcome(finding) ? latest : own;
     record.latest = { job, uid, check, sinceMs, seenMs: now, createdMs: createdAtOf(finding) };
-    if (hasHitDeadline(finding) && !deadlines.some((other) => other.uid === uid))
-      record.deadlines = [...deadlines, { uid, check }].slice(-MAX_DEADLINES);
-  }
-
-  /** 0.8.0 saved one record for all the work of an owner or a prefix. The work whose Job it names takes it over. */
-  #inheritSaved(key: string, uid: string): WorkloadRecord | undefined {
-    const saved = this.#records.peek(key.split("/", 3).join("/"));
-    if (!saved || (saved.latest?.uid !== uid && saved.inherited?.uid !== uid)) return undefined;
-    this.delete(saved.key);
-    return this.set({ ...saved, key, formerKey: saved.key });
   }
 
   /** Call this for a Job without a finding. A pod that runs ends a wait, but does not show that the failures of earlier Jobs are over. */
@@ -248,8 +262,7 @@ export class WorkloadRecords {
   #recordOf(job: DeepReadonly<Job>): WorkloadRecord | undefined {
     // In a healthy cluster, no Job needs a key.
     if (this.#records.values().next().done) return undefined;
-    const { key } = workloadOf(job);
-    return this.get(key) ?? this.#inheritSaved(key, job.metadata.uid);
+    return this.get(this.workloadOf(job).key);
   }
 }
 
@@ -291,7 +304,7 @@ export function hasHitDeadline({ check, reason, hitDeadline }: Finding): boolean
 }
 
 /** Whether a finding only says how runs end, which follows from whatever was wrong with them before. */
-export function isOutcome(finding: Finding): boolean {
+function isOutcome(finding: Finding): boolean {
   return hasHitDeadline(finding) || finding.check === "no-success" || finding.check === "job-recreated";
 }
 

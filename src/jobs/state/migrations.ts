@@ -14,8 +14,8 @@ import { isListOf } from "./saved-workloads.ts";
 /** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
 export type StateLine = readonly [uid: string, name: string, token: string, sinceMs: number];
 
-/** 0.8.0 saved no causes, because its first alert covered all later ones. It also listed stand-ins as alerts of their own. */
-type EarlierAlert = Omit<RaisedAlert, "cause" | "standIns"> & Partial<RaisedAlert>;
+/** 0.8.0 listed stand-ins as alerts of their own. */
+type EarlierAlert = Omit<RaisedAlert, "standIns"> & Partial<RaisedAlert>;
 
 const FAILING = "failing/";
 const ALERT = { name: "string", check: "string", sinceMs: "number", message: "string" } as const;
@@ -49,9 +49,9 @@ function splitRecord(record: unknown): { readonly trouble: Json; readonly proble
   const own = alerts.filter((alert) => alertedCheckOf(alert) === alert.check);
   const problems = own.map((alert): SavedProblem => {
     const others = alerts.filter((other) => other !== alert && alertedCheckOf(other) === alert.check);
-    const { name, check, sinceMs, message, isShared, cause = own[0]?.check ?? check, standIns = others } = alert;
+    const { name, check, sinceMs, message, isShared, standIns = others } = alert;
     const texts = { cause: "", coveredBy: "", state: "", message, firstMessage: "" };
-    const phase = { cause, message, standIns };
+    const phase = { message, standIns };
     const detail: WorkloadAlert = { workload, name, check, sinceMs, severity: "warning", ...texts, isShared, phase };
     const subject = { id: alertId(detail), namespace: parseWorkloadKey(workload).namespace };
     return { kind: JOB_PROBLEMS, ...subject, parts: [pluralOf(resources.jobs)], sinceMs, seenMs: sinceMs, detail };

@@ -83,9 +83,8 @@ function isNumbers(value: unknown): boolean {
 
 function isWorkload(value: unknown): value is WorkloadRecord {
   if (!isRecord(value) || typeof value["key"] !== "string") return false;
-  const { latest, inherited, deadlines = [], lastSuccessMs = 0 } = value;
+  const { latest, inherited, lastSuccessMs = 0 } = value;
   return (
-    isListOf(deadlines, { uid: "string", check: "string" }) &&
     [latest, inherited].every((trouble) => trouble === undefined || hasFields(trouble, TROUBLE)) &&
     typeof lastSuccessMs === "number"
   );

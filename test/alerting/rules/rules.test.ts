@@ -404,14 +404,14 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(fired.map(({ labels }) => labels["alertname"])).toEqual([expected]);
   });
 
-  it("quotes the log line and the first cause of a workload", () => {
-    const texts = { log_line: "FATAL: no table", first_message: "cannot pull" };
+  it("quotes the log line, the first cause and what has changed", () => {
+    const texts = { log_line: "FATAL: no table", first_message: "cannot pull", change: "Changed: the image" };
     const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
     const series = withDecisions([sidecar, finding, ...withLabels([message], texts)]);
     expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([
       {
         summary:
-          "CronJob shop/report has failed: exited with code 1. Its log says: FATAL: no table. First cause: cannot pull",
+          "CronJob shop/report has failed: exited with code 1. Its log says: FATAL: no table. First cause: cannot pull. Changed: the image",
       },
     ]);
   });

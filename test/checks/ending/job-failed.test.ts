@@ -102,7 +102,7 @@ const owners = (evaluation: OfflineEvaluation): string[] =>
   evaluation.findings.list(undefined).map(({ owner }) => owner.name);
 
 const chart = (version: string): Partial<ObjectMeta> => ({
-  labels: { "app.kubernetes.io/managed-by": "Helm", "helm.sh/chart": `shop-${version}` },
+  labels: { "app.kubernetes.io/managed-by": "Helm", "helm.sh/chart": `shop-1.0.${version}` },
 });
 const repo = (name: string): Partial<ObjectMeta> => ({ labels: { "velero.io/repo-name": name } });
 

@@ -218,7 +218,7 @@ describe("Jobs whose last word may be random", () => {
 
   it.each([
     ["are different work if their specs differ", ["app-users", "a"], ["app-roles", "b"], true],
-    ["are different work if nothing shows their input", ["app-users", ""], ["app-roles", ""], true],
+    ["are the same work if they only have an image", ["app-kqeua", ""], ["app-zoilw", ""], false],
     ["are different from a Job with a revision", ["app-users", "a"], ["app-12", "b"], true],
     ["are the same work if their specs are equal", ["app-zoilw", "a"], ["app-users", "a"], false],
     ["are the same work as a Job with a clearly random suffix", ["app-users", "a"], ["app-x7k2p", "b"], false],
@@ -366,7 +366,7 @@ describe("eight subjects of one tool", () => {
       await wait(3);
       await exporter.scrape();
     }
-    expect(await worksOfAlerts()).toEqual(works);
+    expect((await worksOfAlerts()).toSorted()).toEqual(works.toSorted());
     const text = /subject="Job default\/scan-73fa9c01d.*Other Jobs with the same problem: 6/;
     expect(text.test(await exporter.scrape())).toBe(works.length === 2);
     await restart();

@@ -1,5 +1,5 @@
 // What the sidecar exports for the alert rules. workload-stories.test.ts plays whole stories through those rules.
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
@@ -229,21 +229,25 @@ it.each([
   expect(await alertsOf(sidecar)).toEqual(expected);
 });
 
-it("a Job that fails after it has only been running long gets the alert for that instead", async () => {
+it("a Job that fails after it has only been running long keeps its alert, with a new text", async () => {
   await using sidecar = await start({ thresholds: [{ check: "long-running", ages: { warningMs: MINUTE } }] });
   await run("fails 150s", 100);
   expect(await alertsOf(sidecar)).toEqual(["StalewatchJobStuck long-running"]);
   await wait(60);
-  expect(await alertsOf(sidecar)).toEqual([FAILED]);
+  expect(await alertsOf(sidecar)).toEqual(["StalewatchJobStuck long-running"]);
+  expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "has failed" }, { state: "has failed" }]);
 });
 
 describe("while an earlier run stays stuck", () => {
-  it("a crash raises an alert of its own", async () => {
+  it("a crash only gets an alert that the first one covers", async () => {
     await using sidecar = await start();
     await runAs("a", "image-pull-fails", 130);
     expect(await alertsOf(sidecar)).toEqual([STUCK]);
     await runAs("b", "fails 1s", 15);
-    expect(await alertsOf(sidecar)).toEqual([FAILED, STUCK]);
+    expect(await seriesOf(sidecar, "since")).toMatchObject([
+      { alert: "StalewatchJobFailed", covered_by: "StalewatchJobStuck" },
+      { alert: "StalewatchJobStuck", covered_by: "" },
+    ]);
   });
 
   it("each failure after a success raises an alert, which the next success ends", async () => {
@@ -295,7 +299,7 @@ describe("a Job that is stuck until its deadline", () => {
     expect(texts).toMatchObject({ state: "has failed", first_message: expect.stringContaining("work") as string });
   });
 
-  it("gives way to the crash of its replacement", async () => {
+  it("keeps its alert when its replacement crashes, and ends it with a success", async () => {
     await using sidecar = await start();
     await run("image-pull-fails", 130, { activeDeadlineSeconds: 180 });
     await alertsOf(sidecar);
@@ -303,7 +307,10 @@ describe("a Job that is stuck until its deadline", () => {
     expect(await alertsOf(sidecar)).toEqual([STUCK]);
     await remove();
     await run("fails 1s", 30);
-    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    expect((await seriesOf(sidecar, "info")).at(-1)?.["message"]).toContain("exited with code 1");
+    await rerun("migrate", "succeeds 1s");
+    expect(await seriesOf(sidecar, "since")).toEqual([]);
   });
 
   it("has no alert while it is silenced", async () => {
@@ -527,6 +534,50 @@ describe("a later success", () => {
     expect(await alertsOf(sidecar)).toEqual(expected);
     expect((await sidecar.json<JobsReport>("/api/v1/jobs")).notes).toEqual(notes);
   });
+});
+
+it("an alert says that an owner's Job has failed, and what has changed, also after a restart", async () => {
+  const { uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "orders" } }).metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "orders", uid, controller: true }];
+  const deploy = async (image: string, outcome: string): Promise<void> => {
+    const metadata = { name: "backup", ownerReferences, annotations: { [OUTCOME_ANNOTATION]: outcome } };
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image }] } };
+    cluster.objects.create(resources.jobs, { metadata, spec: { backoffLimit: 0, template } });
+    await wait(30);
+  };
+  const stateDir = folderOf({});
+  await using first = await start({ stateDir, ...EVERY_FAILURE });
+  await deploy("shop/export:v1", "succeeds 1s");
+  cluster.objects.delete(resources.jobs, "backup", { propagationPolicy: "Background" });
+  await deploy("shop/export:v2", "fails 1s");
+  await first.stop();
+  await using second = await start({ stateDir, ...EVERY_FAILURE });
+  expect(await seriesOf(second, "info")).toMatchObject([
+    {
+      subject: "A Job of ConfigMap default/orders",
+      change: "Changed since the last success: the image (now shop/export:v2)",
+    },
+  ]);
+});
+
+const runOf = (name: string, outcome: string): Promise<void> =>
+  run(outcome, 60, {}, { name, generateName: "task-", labels: { shard: "12" } });
+
+it("an alert keeps its labels and its age if the saved state has another key for its work", async () => {
+  const stateDir = folderOf({});
+  await using first = await start({ stateDir });
+  await runOf("task-a", "fails 1s");
+  const [series] = (await first.get("metrics", "/metrics")).body.match(/^stalewatch_finding_alert_since.*/m) ?? [];
+  await first.stop();
+  const file = join(stateDir, "observed-states.json");
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll("Job/task-*", "Job/task-*/shard=12"));
+  await using second = await start({ stateDir });
+  await runOf("task-b", "fails 1s");
+  expect((await second.get("metrics", "/metrics")).body.match(/^stalewatch_finding_alert_since.*/gm)).toEqual([
+    series?.replace('owner_name="task-*"', '$&,work_name="shard=12"'),
+  ]);
+  await runOf("task-c", "succeeds 1s");
+  expect(await alertsOf(second)).toEqual([]);
 });
 
 describe("a failure from before the installation", () => {

@@ -121,21 +121,16 @@ function untruthsAt(moment: Moment, story: Story, { onsets }: RandomWorkload, al
     .filter(({ from, until }) => from <= minute && minute < until)
     .map(({ labels }) => labels["check"]);
   const [first] = onsets.values();
+  const isDue = minute >= (first?.minute ?? Infinity) + FIRES_WITHIN && minute < story.fixAt;
+  // The first fault's alert may end before the second one shows.
   const second = story.secondFault === story.fault ? undefined : onsets.get(story.secondFault);
-  const isDue = (onset: typeof first): boolean =>
-    minute >= (onset?.minute ?? Infinity) + FIRES_WITHIN && minute < story.fixAt;
-  // The first fault's alert may end before the second one's begins.
-  const isChanging = second !== undefined && minute >= SECOND_FAULT_AT && !isDue(second);
-  // Runs that never start don't make up for the last one that failed, so its alert stays.
-  const expected = story.secondFault === "is stuck" ? "image-pull" : "job-failed";
+  const isChanging = second !== undefined && minute >= SECOND_FAULT_AT && minute < second.minute + FIRES_WITHIN;
   const broken = {
     ...brokenOnPage(moment),
     "an alert ends after a success": minute >= (healthySince ?? Infinity) + RESOLVES_WITHIN && firing.length > 0,
     "a single failure raises no alert": firing.length > 0 && minute < (first ? story.faultAt : Infinity),
-    "a lasting fault notifies": isDue(first) && !isChanging && firing.length === 0,
-    "a second fault has its own check": isDue(second) && !firing.includes(expected),
-    "a cause that is over has no alert":
-      isDue(second) && firing.some((check) => check !== expected && check !== "job-failed"),
+    "a lasting fault notifies": isDue && !isChanging && firing.length === 0,
+    "a workload has one alert": !isChanging && firing.length > 1,
   };
   return Object.entries(broken).flatMap(([promise, isBroken]) => (isBroken ? promise : []));
 }

@@ -24,3 +24,12 @@ it.each([
 ])("a mass failure doesn't displace %s", (_, first, areDeleted, expected) => {
   expect(displaced(first, areDeleted)).toBe(expected);
 });
+
+it("a lasting mass failure displaces its Jobs in order, and skips one that is already forgotten", () => {
+  const memory = new RunMemory();
+  const add = (index) => memory.observeJob(failed(`ci/run-${index}`, true), at(1));
+  for (let index = 0; index <= 2_000; index++) add(index);
+  memory.forget("ci/run-1");
+  const keys = Array.from({ length: 251 }, (_, index) => add(2_001 + index));
+  expect(keys).toEqual([undefined, ...Array.from({ length: 250 }, (_, index) => `ci/run-${index + 2}`)]);
+});

@@ -116,7 +116,7 @@ describe("a new pod", () => {
 describe("the ConfigMap", () => {
   it("has no text that the metrics lack", async () => {
     const pod = await start();
-    const labels = { tenant: "acme", "run-id": "unshown-label", team: "shop" };
+    const labels = { tenant: "acme", "run-id": "17-unshown-label", team: "shop" };
     const metadata = { generateName: "sync-", labels, annotations: { note: "unshown-note" }, finalizers: [] };
     await run(metadata, "Failed", `first ${"word ".repeat(40)}unshown-message ${"word ".repeat(40)}last`);
     const before = await seriesOf(pod);

@@ -16,6 +16,7 @@ import {
 } from "../../../library/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
 import type { RecordOfRuns } from "../job/run-record.ts";
+import type { JobWorkload } from "../job/workload.ts";
 
 interface Taint {
   key: string;
@@ -179,6 +180,8 @@ export interface ClusterView {
   lastFailureOf(uid: string): PodFailure | undefined;
   /** The event that explains the end of a failed Job, even if it has expired since. In a cluster this is a lookup. */
   failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined;
+  /** The work that a Job does, given the earlier Jobs that are known. */
+  workloadOf(job: DeepReadonly<Job>): JobWorkload;
   /** The runs of a Job's workload that are known, even if they no longer exist. `key` is the workload's `key` or `provenKey`. */
   recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns;
   /** Whether the CronJob controller has started a run of any CronJob that was due after this wall time, which shows that it works. */

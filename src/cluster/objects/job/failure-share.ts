@@ -17,7 +17,7 @@ const SUCCESSES_TO_END = { outage: 2, mixed: 12 } as const;
 
 /** What a workload's runs have shown up to some time. Times are wall time in milliseconds. */
 export interface FailureShare {
-  /** When the last counted run ended. */
+  /** When the last counted run was created. */
   readonly untilMs: number;
   /** For each recent run since the first recent failure: when it failed, or `SUCCESS`. */
   readonly results: readonly number[];
@@ -28,26 +28,29 @@ const SUCCESS = 0;
 
 export const NO_RUNS: FailureShare = { untilMs: 0, results: [] };
 
-/** Counts more runs, which must be sorted by their end. Skips those that `share` has counted already. */
+/**
+ * Counts more runs, which must be sorted by their start: a Job keeps the template that it started with, so an old run that fails after
+ * a repaired one has succeeded is no relapse. Skips those that `share` has counted already.
+ */
 export function withRuns(share: FailureShare, runs: readonly FinishedRun[]): FailureShare {
-  return runs.filter(({ endMs }) => endMs > share.untilMs).reduce(withRun, share);
+  return runs.filter(({ createdMs }) => createdMs > share.untilMs).reduce(withRun, share);
 }
 
 export function countFailures({ results }: Pick<FailureShare, "results">): number {
   return results.filter(isFailure).length;
 }
 
-function withRun(share: FailureShare, { endMs, hasFailed }: FinishedRun): FailureShare {
+function withRun(share: FailureShare, { createdMs, endMs, hasFailed }: FinishedRun): FailureShare {
   // After a long gap, the work has either stopped in between, or the Jobs of its successes are gone.
-  const before = endMs - share.untilMs > STOPPED_AFTER_MS ? NO_RUNS : share;
+  const before = createdMs - share.untilMs > STOPPED_AFTER_MS ? NO_RUNS : share;
   const all = [...before.results, hasFailed ? endMs : SUCCESS].slice(-WINDOW);
   const results = all.some(isFailure) ? all.slice(all.findIndex(isFailure)) : [];
-  if (hasFailed) return { untilMs: endMs, results, spell: spellAfterFailure(before.spell, results) };
+  if (hasFailed) return { untilMs: createdMs, results, spell: spellAfterFailure(before.spell, results) };
   const { spell } = before;
   const isRare = spell?.kind === "mixed" && countFailures({ results }) <= FAILURES_TO_END;
   const isOver = spell !== undefined && (isRare || streakOf(results) >= SUCCESSES_TO_END[spell.kind]);
   // The failures of a spell that is over must not start the next one.
-  return isOver ? { untilMs: endMs, results: [] } : { untilMs: endMs, results, spell };
+  return isOver ? { untilMs: createdMs, results: [] } : { untilMs: createdMs, results, spell };
 }
 
 function spellAfterFailure(spell: FailureShare["spell"], results: readonly number[]): FailureShare["spell"] {

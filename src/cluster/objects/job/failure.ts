@@ -261,6 +261,17 @@ function raiseDeadline(subject: PodOrJob): string {
 /** Reasons of a pod that lost its node, or had to make room. */
 const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLost)/;
 
+/** Whether an eviction, a preemption or a node's shutdown ended the Job, which says nothing about its work. */
+export function wasDisrupted({
+  condition,
+  failure,
+  words,
+}: Pick<JobFailure, "condition" | "failure" | "words">): boolean {
+  if (condition.reason === "DeadlineExceeded") return false;
+  const reason = failure?.stopped?.reason ?? "";
+  return failure ? reason.startsWith("Evict") || DISRUPTED.test(reason) : words?.fate === "evicted";
+}
+
 function retryDisrupted(subject: PodOrJob): string {
   if (unitOf(subject) === "pod") return "Run the pod again on stable nodes.";
   return "Run the Job again, either on stable nodes or with a podFailurePolicy that ignores DisruptionTarget.";

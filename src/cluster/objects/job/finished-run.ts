@@ -1,8 +1,15 @@
 import { crc32 } from "node:zlib";
-import { controllerOf, type DeepReadonly, type Job, splitInputHash } from "../../../library/kube/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Job,
+  splitInputHash,
+  splitTemplateDigest,
+  type TemplateParts,
+} from "../../../library/kube/index.ts";
 import { hookPhasesOf } from "../causes/hooks.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
-import { annotatedWorkload, workloadOf } from "./workload.ts";
+import { BOILERPLATE_LABEL, lastingPartOf, workloadOf } from "./workload.ts";
 
 /** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
 export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
@@ -10,7 +17,11 @@ export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
 /** After this long without a result, frequent work has stopped. */
 export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
 
-const NO_INPUT = -1;
+/** Letters, and perhaps a short number, as in `redis` or `site12`. Random characters can come out like that too. */
+const WORD = /^[a-z]{3,}\d{0,2}$/;
+
+/** Each label takes time to follow, and few Jobs have more that are numbers or IDs. */
+const MAX_LABEL_INPUTS = 4;
 
 /** The labels in which a chart names its release. */
 const RELEASE_LABELS = ["app.kubernetes.io/instance", "release"];
@@ -34,22 +45,41 @@ export interface FinishedRun {
    * with that name clears the failure.
    */
   readonly isRepeat?: boolean;
-  /** Whether this is a success whose name has succeeded before, and so isn't random. */
+  /** Whether this is a success whose name has run before, and so isn't random. */
   readonly isKnownName?: boolean;
   /** Its CronJob deleted it to start the next run. It counts as failed, but only toward the share of failures. */
   readonly wasReplaced?: boolean;
-  /** Hashes of its command, setup and run name. Each may name a subject, unless all Jobs of the workload do the same work. */
-  readonly input?: number;
-  readonly setupInput?: number;
-  readonly nameInput?: number;
-  /** Set if the part of its name that looks generated may be a word: the hash of its command, or `NO_INPUT`. See `isAlike`. */
-  readonly wordInput?: number;
-  /** The hash of a hook's phases and release, if it has a `wordInput`. */
-  readonly hookPhases?: number;
+  /** Hashes of the parts that may name a subject, by their kind. See input-results.ts. */
+  readonly inputs?: Readonly<Record<string, number>>;
+  /** Set if the part of its name that we take for random may be a word: a hash of what else identifies it. See `isAlike`. */
+  readonly likeness?: number;
+  /** Its name alone would have made it other work. See same-work.ts. */
+  readonly hasJoined?: boolean;
+  /** Only for a success. */
+  readonly template?: TemplateHashes | undefined;
+}
+
+/** What a record keeps of a pod template. More people can read the saved state than the Jobs, so even the images are hashed. */
+export interface TemplateHashes extends Omit<TemplateParts, "images"> {
+  readonly images: readonly number[];
+  /** Unlike `command` and `environment`, this includes passwords, dates and IDs. */
+  readonly input: number;
+}
+
+export function hashesOf({ spec }: DeepReadonly<Job>): TemplateHashes | undefined {
+  if (spec.templateDigest === undefined) return undefined;
+  const parts = splitTemplateDigest(spec.templateDigest);
+  return { ...parts, images: parts.images.map((image) => crc32(image)), input: spec.inputHash ?? 0 };
 }
 
 /** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
 export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
+  const run = resultOf(job);
+  return run && { ...run, template: run.hasFailed ? undefined : hashesOf(job), ...inputsOf(job) };
+}
+
+/** Like `toFinishedRun`, but without the hashes, which take most of the time. */
+export function resultOf(job: DeepReadonly<Job>): FinishedRun | undefined {
   const endMs = finishedSince(job)?.sinceMs;
   const startMs = createdMs(job);
   if (endMs === undefined || Number.isNaN(startMs)) return undefined;
@@ -60,27 +90,51 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
     hasFailed: conditionOf(job, "Failed") !== undefined,
     laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
     isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
-    ...inputsOf(job),
   };
 }
 
-function inputsOf(job: DeepReadonly<Job>): Partial<FinishedRun> {
-  const { mayBeWord, runName } = workloadOf(job);
-  const { command, setup } = splitInputHash(job.spec.inputHash);
+function inputsOf(job: DeepReadonly<Job>): Pick<FinishedRun, "inputs" | "likeness"> {
+  const { name: shown, pattern, runName } = workloadOf(job);
+  if (pattern === undefined) return {};
+  const { name, generateName, labels = {} } = job.metadata;
+  const parts = splitTemplateDigest(job.spec.templateDigest ?? "");
   const phases = hookPhasesOf(job);
-  const ofWord = mayBeWord && { wordInput: command ?? NO_INPUT };
+  const lastingWords = `${shown}-${pattern}`.split("-");
+  const isDoubtful = (word: string): boolean => WORD.test(word) && !lastingWords.includes(word);
+  const mayBeWord = !generateName && name.split("-").some(isDoubtful);
   // A hook's input is its version, and a rollback to an earlier one is a repair.
-  if (phases !== undefined) {
-    const release = RELEASE_LABELS.map((key) => job.metadata.labels?.[key]);
-    return ofWord ? { ...ofWord, hookPhases: crc32([phases, ...release].join()) } : {};
-  }
-  if (isRunOfCronJob(job) || annotatedWorkload(job)) return {};
+  if (phases !== undefined)
+    return mayBeWord ? { likeness: crc32([phases, ...RELEASE_LABELS.map((label) => labels[label])].join()) } : {};
+  const { command, setup } = splitInputHash(job.spec.inputHash);
+  // A single digit is more likely to count attempts.
+  const numbered = Object.entries(pattern.includes("*") ? labels : {})
+    .filter(([label, value]) => value.length > 1 && !BOILERPLATE_LABEL.test(label) && !name.includes(value))
+    .filter(([, value]) => lastingPartOf(value, job) !== value);
+  const inputs = [
+    ["input", command],
+    ["setupInput", setup],
+    ["nameInput", runName && crc32(runName)],
+    ["wordsInput", parts.command ^ parts.environment],
+    ["nodeInput", parts.node],
+    ...numbered.slice(0, MAX_LABEL_INPUTS).map(([label, value]) => [`label ${crc32(label)}`, crc32(value)] as const),
+  ] as const;
   return {
-    ...ofWord,
-    ...(command !== undefined && { input: command }),
-    ...(setup !== undefined && { setupInput: setup }),
-    ...(runName !== undefined && { nameInput: crc32(runName) }),
+    inputs: Object.fromEntries(inputs.flatMap(([kind, hash]) => (hash ? [[kind, hash]] : []))),
+    ...(mayBeWord && {
+      likeness: crc32(parts.images.length > 0 ? lastingSpecOf(parts) : String(job.spec.inputHash ?? name)),
+    }),
   };
+}
+
+/** Returns a text that's equal for the runs of one work, even after a fix has changed the version of an image or the resources. */
+export function lastingSpecOf({ images, command, environment, references, node }: TemplateParts): string {
+  return [
+    command,
+    environment,
+    references,
+    node,
+    ...images.map((image) => image.replace(/(?::[^/]*|@.*)$/, "")),
+  ].join();
 }
 
 /** Returns the run of an unfinished Job that `concurrencyPolicy: Replace` has deleted at `endMs`. */
@@ -96,13 +150,10 @@ export function toReplacedRun(job: DeepReadonly<Job>, endMs: number): FinishedRu
  * A hook's fix may change its spec. But a release runs all hooks of a phase each time, so a different hook soon fails again.
  */
 export function isAlike(a: FinishedRun, b: FinishedRun): boolean {
-  if (a.job === b.job || (a.wordInput === undefined && b.wordInput === undefined)) return true;
-  if ((a.isKnownName || b.isKnownName) && a.job && b.job) return false;
-  if (a.wordInput === undefined || b.wordInput === undefined) return a.job.length === b.job.length || !a.job || !b.job;
-  return (a.hookPhases !== undefined && a.hookPhases === b.hookPhases) || hasSameSpec(a, b);
-}
-
-function hasSameSpec(a: FinishedRun, b: FinishedRun): boolean {
-  const hasOtherSetup = a.setupInput !== undefined && b.setupInput !== undefined && a.setupInput !== b.setupInput;
-  return a.wordInput === b.wordInput && a.wordInput !== NO_INPUT && !hasOtherSetup;
+  const isUnsure = ({ likeness, hasJoined }: FinishedRun): boolean => likeness !== undefined || hasJoined === true;
+  if (a.job === b.job || !(isUnsure(a) || isUnsure(b))) return true;
+  if (a.likeness !== undefined && b.likeness !== undefined && a.likeness !== b.likeness) return false;
+  if (!a.job || !b.job) return true;
+  if (a.isKnownName || b.isKnownName) return false;
+  return a.likeness === b.likeness || a.job.length === b.job.length || [a, b].some(({ hasJoined }) => hasJoined);
 }

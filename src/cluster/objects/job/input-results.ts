@@ -3,17 +3,19 @@
 // Three sites are backed up in turn, by Jobs that differ only in an environment variable, and the second always fails.
 // The third's success seems to make up for that, until the same input fails again. From then on, only its own success
 // counts, or that of an input that we haven't seen before, which may be the corrected Job.
-// A run has up to three kinds of input, and each kind is only compared with itself.
+// A run has several kinds of input, because any of them may be new in each run. Each kind is only compared with itself.
 import type { FinishedRun } from "./finished-run.ts";
 
-/** The fields of a run that hold an input, and what to say about one that keeps failing. */
-const KINDS = [
-  ["input", "Jobs with this command, environment and node keep failing, while others succeed"],
-  ["setupInput", "Jobs with these Secrets, ConfigMaps, volumes and init containers keep failing, while others succeed"],
-  ["nameInput", "Jobs with this name keep failing, while others succeed"],
-] as const;
+/** What the Jobs with one input have in common, for each kind. Any other kind is a label. */
+const KINDS: Readonly<Record<string, string>> = {
+  input: "this command, environment and node",
+  setupInput: "these Secrets, ConfigMaps, volumes and init containers",
+  nameInput: "this name",
+  wordsInput: "this command and environment",
+  nodeInput: "this node",
+};
 
-type InputKind = (typeof KINDS)[number][0];
+const OTHER_LABELS = "Only Jobs with other labels succeed";
 
 /** Failures that go on although other runs succeed. */
 export interface LastingFailure {
@@ -45,25 +47,33 @@ interface InputResult {
   readonly isMasked?: boolean | undefined;
 }
 
-export type InputResults = Readonly<Partial<Record<InputKind, readonly InputResult[]>>>;
+export type InputResults = Readonly<Record<string, readonly InputResult[]>>;
 
 /** Adds a run. Runs may come in any order, and more than once. */
 export function withInputsOf(run: FinishedRun, all: InputResults): InputResults {
-  const results = { ...all };
-  for (const [kind] of KINDS) {
-    const input = run[kind];
-    if (input !== undefined) results[kind] = withInput(run, input, all[kind] ?? []);
-  }
+  if (!run.inputs) return all;
+  // The name of a label may be new in each run too.
+  const results = Object.fromEntries(
+    Object.entries(all).filter(([kind, own]) => kind in KINDS || own.some(({ isMasked }) => isMasked)),
+  );
+  for (const [kind, input] of Object.entries(run.inputs))
+    results[kind] = withInput(run, input, all[kind] ?? [], !(kind in KINDS));
   return results;
 }
 
-function withInput(run: FinishedRun, input: number, all: readonly InputResult[]): readonly InputResult[] {
+function withInput(
+  run: FinishedRun,
+  input: number,
+  all: readonly InputResult[],
+  isLabel: boolean,
+): readonly InputResult[] {
   const { endMs } = run;
   const others = all.filter((other) => other.input !== input);
   const before = all.find((other) => other.input === input) ?? { input, firstMs: endMs, endsMs: [] };
   const endsMs = [...new Set([...before.endsMs, endMs])].sort((a, b) => a - b).slice(-MAX_ENDS);
   const result = { ...before, firstMs: Math.min(before.firstMs, endMs), endsMs, ...outcomeOf(run, before, endsMs) };
-  const updated = [...others, result].map((one) => withMasking(one, one === result ? others : [result]));
+  const latest = [result];
+  const updated = [...others.map((one) => withMasking(one, latest, isLabel)), withMasking(result, others, isLabel)];
   if (updated.length <= MAX_INPUTS) return updated;
   const oldest = updated.findIndex(({ isMasked }) => !isMasked);
   return updated.toSpliced(Math.max(0, oldest), 1);
@@ -80,10 +90,12 @@ function outcomeOf(
   return { successMs: endMs, failingSinceMs: endsMs.find((ms) => ms > endMs), isMasked: undefined };
 }
 
-function withMasking(result: InputResult, others: readonly InputResult[]): InputResult {
-  const { failingSinceMs, isMasked } = result;
+/** A label whose value has taken turns with others is known to name a subject, so it needs no second failure. */
+function withMasking(result: InputResult, others: readonly InputResult[], isLabel: boolean): InputResult {
+  const { failingSinceMs, successMs, isMasked } = result;
   if (failingSinceMs === undefined || isMasked) return result;
-  const isBetween = (ms: number): boolean => ms > failingSinceMs && ms < lastEndOf(result);
+  const fromMs = (isLabel ? successMs : undefined) ?? failingSinceMs;
+  const isBetween = (ms: number): boolean => ms > fromMs && ms < lastEndOf(result);
   const successesOf = (other: InputResult): readonly number[] =>
     other.endsMs.filter((ms) => ms === other.successMs || (other.successMs !== undefined && !other.failingSinceMs));
   // If each run has its own input, two of them may have the same hash by chance, but their neighbors don't repeat.
@@ -93,22 +105,23 @@ function withMasking(result: InputResult, others: readonly InputResult[]): Input
 
 /** Returns undefined unless this is the last run of an input that keeps failing, and no success makes up for it. */
 export function maskedFailure(run: FinishedRun, all: InputResults): LastingFailure | undefined {
-  for (const [kind, summary] of KINDS) {
-    const sinceMs = maskedSinceMs(run, run[kind], all[kind] ?? []);
-    if (sinceMs !== undefined) return { sinceMs, summary };
+  for (const [kind, results] of Object.entries(all)) {
+    // The saved state has a failed Job without its labels, so its end has to identify it.
+    const isOwn = ({ input }: InputResult): boolean => input === (run.inputs?.[kind] ?? input);
+    const own = results.find((one) => one.isMasked && lastEndOf(one) === run.endMs && isOwn(one));
+    if (own?.failingSinceMs === undefined || isOver(own, results)) continue;
+    const summary = KINDS[kind] ? `Jobs with ${KINDS[kind]} keep failing, while others succeed` : OTHER_LABELS;
+    return { sinceMs: own.failingSinceMs, summary };
   }
   return undefined;
 }
 
-function maskedSinceMs(run: FinishedRun, input: number | undefined, all: readonly InputResult[]): number | undefined {
-  const own = all.find((other) => other.input === input);
-  if (!own?.isMasked || lastEndOf(own) !== run.endMs) return undefined;
+function isOver(own: InputResult, all: readonly InputResult[]): boolean {
   const longestGapMs = Math.max(...own.endsMs.map((ms, index) => ms - (own.endsMs[index - 1] ?? ms)));
-  const isOver = all.some((other) => {
-    const mayBeCorrected = other.firstMs > run.endMs && other.successMs !== undefined;
-    return mayBeCorrected || lastEndOf(other) > run.endMs + MISSED_RUNS * longestGapMs;
+  return all.some((other) => {
+    const mayBeCorrected = other.firstMs > lastEndOf(own) && other.successMs !== undefined;
+    return mayBeCorrected || lastEndOf(other) > lastEndOf(own) + MISSED_RUNS * longestGapMs;
   });
-  return isOver ? undefined : own.failingSinceMs;
 }
 
 function lastEndOf({ endsMs }: InputResult): number {

@@ -18,6 +18,19 @@ export function conditionOf(
   return status.conditions?.find((condition) => condition.status === "True" && types.includes(condition.type));
 }
 
+const KNOWN_CONDITIONS: ReadonlySet<string> = new Set([
+  "Complete",
+  "Failed",
+  "FailureTarget",
+  "SuccessCriteriaMet",
+  "Suspended",
+]);
+
+/** Returns a true condition that no check knows, such as `SchedulingBlocked`, which Kubernetes 1.38 has added. */
+export function unknownConditionOf({ status }: DeepReadonly<Job>): DeepReadonly<Condition> | undefined {
+  return status.conditions?.find(({ type, status }) => status === "True" && !KNOWN_CONDITIONS.has(type));
+}
+
 export function isDeleting(object: DeepReadonly<KubeObject>): boolean {
   return object.metadata.deletionTimestamp !== undefined;
 }

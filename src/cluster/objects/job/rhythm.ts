@@ -7,8 +7,9 @@ import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import type { CronJobFacts } from "../cronjob/cronjob.ts";
 import { latestMs } from "../cronjob/cronjob-run.ts";
-import { isAlike, MAX_FREQUENT_INTERVAL_MS, toFinishedRun } from "./finished-run.ts";
+import { type FinishedRun, isAlike, MAX_FREQUENT_INTERVAL_MS, toFinishedRun } from "./finished-run.ts";
 import { isRunOfCronJob } from "./job.ts";
+import { durationsOf } from "./run-history.ts";
 import type { RecordOfRuns } from "./run-record.ts";
 
 /**
@@ -27,21 +28,52 @@ function chooseGrace(intervalMs: number): number | undefined {
 }
 
 /** Returns the grace of a CronJob's run that started at `startMs`. The last run before a night's pause gets none. */
-export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: number): number | undefined {
+export function graceBySchedule(facts: CronJobFacts, startMs: number): number | undefined {
+  return chooseGrace(intervalBySchedule(facts, startMs));
+}
+
+/** Returns Infinity if the CronJob has never succeeded, or won't run again. */
+function intervalBySchedule({ cronJob, schedule }: CronJobFacts, startMs: number): number {
   const hasSucceeded = Number.isFinite(latestMs([cronJob.status.lastSuccessfulTime]));
   const nextMs = hasSucceeded && cronJob.spec.suspend !== true ? schedule?.next(startMs) : undefined;
-  if (nextMs === undefined) return undefined;
+  if (nextMs === undefined) return Number.POSITIVE_INFINITY;
   // A run that started late, or by hand, may be close to the next one even on a daily schedule.
   const afterNextMs = schedule?.next(nextMs) ?? Number.POSITIVE_INFINITY;
-  return chooseGrace(Math.max(nextMs - startMs, afterNextMs - nextMs));
+  return Math.max(nextMs - startMs, afterNextMs - nextMs);
 }
 
 /** Returns the grace of a Job without a schedule. A hook gets none, because a deployment has failed with it. */
 export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
   const run = toFinishedRun(job);
-  const successes = [record.lastSuccess ?? [], ...record.recent.filter(({ hasFailed }) => !hasFailed)].flat();
-  const hasSucceeded = successes.some((success) => !run || isAlike(success, run));
+  const hasSucceeded = record.successes.some((success) => !run || isAlike(success, run));
   return hasSucceeded && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
+}
+
+/** No run counts as slow before this, because the duration of short runs varies more. */
+export const MIN_SLOW_MS: number = 15 * 60_000;
+
+/** Returns how long a run may take before it counts as slow. */
+export function slowAfterMs(usualMs: number): number {
+  return Math.max(MIN_SLOW_MS, 3 * usualMs);
+}
+
+/** Returns how long the successes in a record took at the 95th percentile, or 0 without any. */
+export function usualDurationMs({ successes }: RecordOfRuns): number {
+  return durationsOf(successes.map(({ createdMs, endMs }) => endMs - createdMs))?.p95Ms ?? 0;
+}
+
+/** The extra minute allows for varying durations. */
+const MAX_HOURLY_INTERVAL_MS = 61 * 60_000;
+
+/** Returns when the result of the run after this one is overdue. Undefined unless the work has succeeded before, and runs at least hourly. */
+export function nextRunOverdueMs(
+  run: FinishedRun,
+  record: RecordOfRuns,
+  facts: CronJobFacts | undefined,
+): number | undefined {
+  const intervalMs = facts ? intervalBySchedule(facts, run.createdMs) : record.usualIntervalMs();
+  if (intervalMs > MAX_HOURLY_INTERVAL_MS || !(facts ?? record.lastSuccess)) return undefined;
+  return Math.max(run.createdMs + intervalMs, run.endMs) + slowAfterMs(usualDurationMs(record));
 }
 
 /** A failure counts for at least this long. */

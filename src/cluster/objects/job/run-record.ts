@@ -7,10 +7,10 @@
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
-import { type FinishedRun, isAlike, toFinishedRun, toReplacedRun } from "./finished-run.ts";
+import { type FinishedRun, isAlike, resultOf, toFinishedRun, toReplacedRun } from "./finished-run.ts";
 import { type InputResults, type LastingFailure, maskedFailure, withInputsOf } from "./input-results.ts";
 import { hasFixedName } from "./job.ts";
-import { annotatedWorkload } from "./workload.ts";
+import { annotatedWorkload, workloadOf } from "./workload.ts";
 
 /** Enough to tell a usual interval from a pause, and to show a share of failures in steps of 5%. */
 const MAX_RECENT = 20;
@@ -50,7 +50,7 @@ export interface SavedRuns {
  */
 export class RecordOfRuns implements SavedRuns {
   readonly key: string;
-  /** The runs that ended last, the oldest first. */
+  /** The finished runs that started last, the oldest first. */
   recent: readonly FinishedRun[] = [];
   /** The failures that no success has followed, the oldest first. */
   failures: readonly FinishedRun[] = [];
@@ -75,10 +75,7 @@ export class RecordOfRuns implements SavedRuns {
 
   /** Takes over what another process has saved, and adds the runs seen so far. A later call only adds the runs that we've missed. */
   restore({ recent, failures, lastSuccess, retriesMs, earlier = NO_RUNS, inputResults = {} }: SavedRuns): void {
-    if (this.#isRestored) {
-      for (const run of recent) if (run.endMs > this.earlier.untilMs && !this.#has(run)) this.#addRun(run, false);
-      return;
-    }
+    if (this.#isRestored) return this.addMissing(recent);
     this.#isRestored = true;
     const own = [...this.failures, ...this.recent].sort(byEnd);
     this.earlier = earlier;
@@ -88,6 +85,11 @@ export class RecordOfRuns implements SavedRuns {
     this.lastSuccess = lastSuccess;
     this.retriesMs = retriesMs;
     for (const run of own) if (!this.#has(run)) this.#addRun(run, false);
+  }
+
+  /** Adds the runs of another record that this one hasn't counted. */
+  addMissing(runs: readonly FinishedRun[]): void {
+    for (const run of runs) if (run.createdMs > this.earlier.untilMs && !this.#has(run)) this.#addRun(run, false);
   }
 
   /** Call this for a Job that hasn't finished. It may be deleted before it does, and then leaves no other trace. */
@@ -121,11 +123,15 @@ export class RecordOfRuns implements SavedRuns {
 
   /** Does nothing unless the Job has finished. */
   add(job: DeepReadonly<Job>): void {
-    const run = toFinishedRun(job);
-    if (!run || this.#has(run)) return;
+    const result = resultOf(job);
+    const run = result && !this.#has(result) && toFinishedRun(job);
+    if (!run) return;
     if (run.hasFailed && hasFixedName(job)) this.noteStart(job);
-    const isKnownName = !run.hasFailed && this.recent.some((other) => !other.hasFailed && other.job === run.job);
-    this.#addRun(isKnownName ? { ...run, isKnownName } : run, run.hasFailed && mayHideFixedName(job));
+    const isKnownName = !run.hasFailed && this.recent.some((other) => other.job === run.job);
+    const { key, provenKey } = workloadOf(job);
+    const hasJoined = key !== this.key && provenKey !== this.key;
+    const marked = { ...run, ...(isKnownName && { isKnownName }), ...(hasJoined && { hasJoined }) };
+    this.#addRun(marked, run.hasFailed && mayHideFixedName(job));
   }
 
   /** Call this once for an unfinished Job that its CronJob has replaced. */
@@ -145,7 +151,7 @@ export class RecordOfRuns implements SavedRuns {
   #addRun(run: FinishedRun, mayBeFixed: boolean): void {
     if (!run.hasFailed) this.#addSuccess(run);
     else if (!run.wasReplaced) this.#addFailure(run, mayBeFixed);
-    const runs = [...this.recent, run].sort(byEnd);
+    const runs = [...this.recent, run].sort(byStart);
     this.earlier = withRuns(this.earlier, runs.slice(0, -MAX_RECENT));
     this.recent = runs.slice(-MAX_RECENT);
     this.inputResults = withInputsOf(run, this.inputResults);
@@ -177,7 +183,7 @@ export class RecordOfRuns implements SavedRuns {
   /** Returns undefined unless this is the last failure of a spell with successes in between. An outage ends with its first success. */
   spellOfFailures(run: FinishedRun): LastingFailure | undefined {
     const last = this.recent.findLast(({ hasFailed }) => hasFailed);
-    if (last && byEnd(last, run) > 0) return undefined;
+    if (last && byStart(last, run) > 0) return undefined;
     const share = withRuns(this.earlier, this.recent);
     const { spell, results } = share;
     if (spell?.kind !== "mixed" || !results.includes(run.endMs)) return undefined;
@@ -192,8 +198,7 @@ export class RecordOfRuns implements SavedRuns {
       mayBeFixed && [...this.recent, ...this.failures].some((one) => one.hasFailed && one.job === run.job);
     const failure = isRepeat ? { ...run, isRepeat } : run;
     // Jobs arrive in any order, and the last success may be that of other work.
-    const successes = [this.lastSuccess ?? [], this.recent.filter(({ hasFailed }) => !hasFailed)].flat();
-    if (successes.some((success) => makesUpFor(success, failure))) return;
+    if (this.successes.some((success) => makesUpFor(success, failure))) return;
     const earlier = isRepeat
       ? this.failures.map((other) => (other.job === run.job ? { ...other, isRepeat } : other))
       : this.failures;
@@ -210,6 +215,12 @@ export class RecordOfRuns implements SavedRuns {
     const retry = this.failures.find((failure) => isLater(failure, first)) ?? run;
     this.retriesMs = [...this.retriesMs, retry.endMs - first.endMs].slice(-MAX_RETRIES);
     this.failures = this.failures.filter((failure) => !makesUpFor(run, failure));
+  }
+
+  /** The successes that we still know of, the oldest first. */
+  get successes(): readonly FinishedRun[] {
+    const recent = this.recent.filter(({ hasFailed }) => !hasFailed);
+    return recent.length > 0 || !this.lastSuccess ? recent : [this.lastSuccess];
   }
 
   /** Returns the success that makes up for a failed run, if there is one. */
@@ -292,6 +303,10 @@ function makesUpFor(success: FinishedRun, failure: FinishedRun): boolean {
 
 function byEnd(a: FinishedRun, b: FinishedRun): number {
   return a.endMs - b.endMs || a.createdMs - b.createdMs;
+}
+
+function byStart(a: FinishedRun, b: FinishedRun): number {
+  return a.createdMs - b.createdMs || a.endMs - b.endMs;
 }
 
 function median(values: readonly number[]): number {

@@ -1,10 +1,12 @@
-// Defines which Jobs do the same work. History, records, alerts, the status page and the dashboard all use this one definition.
+// Names the work that a Job does, going by that Job alone. History, records, alerts, the status page and the dashboard all use these names.
 //
 // A CephCluster has a Job for each node, and Velero has a new Job for each maintenance of each repository. The success of one node or
 // repository says nothing about another, while the next maintenance of the same repository does make up for a failed one. So a workload
-// is the owner or the namespace, the Job's name and its labels, each without the parts that change from run to run.
+// is the owner or the namespace, the Job's name and its labels, each without its generated parts. If that leaves a part that differs
+// from run to run, same-work.ts finds out by comparing the Jobs.
 import { hash } from "node:crypto";
-import { compareText, oneLine } from "../../../library/base/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import { BoundedMap, compareText, oneLine } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../library/kube/index.ts";
 import { type RawFinding, shortened } from "../../findings/index.ts";
 import { annotationNames, findAnnotation } from "../cluster/annotations.ts";
@@ -21,23 +23,19 @@ export interface JobWorkload {
   readonly provenKey: string;
   /** The owner's name, or else the Job's, with `*` for each generated part. */
   readonly name: string;
-  /** The guessed part may be an ordinary word, so only their specs can show that two such Jobs do the same work. */
-  readonly mayBeWord?: boolean;
   /** What the name has besides its generated part, if `name` leaves that out. It may be random, or may say what the Job works on. */
   readonly runName?: string | undefined;
+  /** The Job's name with `*` for each generated part, and `@` for its owner's name. Undefined if a CronJob or the annotation names the work. */
+  readonly pattern?: string;
   /** The labels in `key`, which may have had to shorten them. Such as `repo-name=wiki`. */
   readonly labels?: readonly string[];
 }
 
-/** Labels that name a run, an attempt or a version, such as `controller-uid`, `run_id`, `try_number` or `helm.sh/chart`. */
-const PER_RUN_LABEL =
-  /(?:^|[-/._])(?:uid|job[-_]?(?:name|id|uuid)|(?:pipeline|request|trace|workflow)[-_]?(?:id|uuid)|(?:attempt|build|chart|checksum|commit|digest|execution|generation|hash|retry|revision|run|sha|tag|timestamp|try|version)(?:[-_]?(?:count|date|id|name|num|number|uuid))?)$/i;
-
 /** Such as Prefect's `flow-run-name`. */
 const RUN_NAME_LABEL = /run[-_]name$/;
 
-/** Labels that are the same for all Jobs of a tool, and would only clutter the name of the work. */
-const BOILERPLATE_LABEL = /(?:^|\/)(?:managed-by|heritage)$/;
+/** Labels that are the same for all Jobs of a tool, or that Kubernetes gives every Job. They would only clutter the name of the work. */
+export const BOILERPLATE_LABEL: RegExp = /(?:^|\/)(?:managed-by|heritage|controller-uid|job-name)$/;
 
 /** Keeps the name of the work readable in a notification. */
 const MAX_WORK_LENGTH = 100;
@@ -45,7 +43,12 @@ const MAX_WORK_LENGTH = 100;
 /** The form of a label's value in Kubernetes, so that the name is safe in an alert, a link and a command. */
 const VALID_ANNOTATION = /^[a-z\d](?:[-\w.]{0,61}[a-z\d])?$/i;
 
-const workloads: WeakMap<DeepReadonly<KubeObject>["metadata"], JobWorkload> = new WeakMap();
+type Metadata = DeepReadonly<KubeObject>["metadata"];
+
+const workloads: WeakMap<Metadata, JobWorkload> = new WeakMap();
+
+/** The last state of each recent Job, by UID. Most updates only change its status, and reading a name takes longer than decoding a Job. */
+const recent: BoundedMap<string, Metadata> = new BoundedMap(500);
 
 export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
   const { namespace = "" } = job.metadata;
@@ -53,7 +56,19 @@ export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
   if (annotated) return annotated;
   // Most Jobs are runs of CronJobs, and need no entry in the map. A run that a user starts by hand counts too, whatever its name.
   if (isRunOfCronJob(job)) return fixedWorkload(namespace, "CronJob", controllerOf(job)?.name ?? "");
-  return workloads.getOrInsertComputed(job.metadata, () => identify(job));
+  return workloads.getOrInsertComputed(job.metadata, (metadata) => {
+    const before = recent.peek(metadata.uid);
+    if (before && hasSameNames(before, metadata)) return workloads.get(before) ?? identify(job);
+    recent.set(metadata.uid, metadata);
+    return identify(job);
+  });
+}
+
+function hasSameNames(a: Metadata, b: Metadata): boolean {
+  const isSame = (field: keyof Metadata): boolean => a[field] === b[field] || isDeepStrictEqual(a[field], b[field]);
+  return (["name", "namespace", "generateName", "creationTimestamp", "labels", "ownerReferences"] as const).every(
+    isSame,
+  );
 }
 
 /** Returns the workload that the annotation of a Job, or of a CronJob's Job template, names. Undefined without a valid one. */
@@ -88,27 +103,20 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
     generateName,
     hasOwner: owner !== undefined,
     isFromHelm: !owner && labels["app.kubernetes.io/managed-by"] === "Helm",
-    runValues: Object.entries(labels).flatMap(([key, value]) => (namesRun(key) ? value : [])),
+    labels,
   };
   if (owner) return identifyOwned(job, owner, hints);
-  const { proven, mayBeWord, ...patterns } = findPatterns(name, hints);
+  const { proven, ...patterns } = findPatterns(name, hints);
   const labeledName = Object.entries(labels).find(
     ([key, value]) => RUN_NAME_LABEL.test(key) && generateName === `${value}-`,
   )?.[1];
   const guessed = labeledName === undefined ? patterns.guessed : "*";
   const runName = labeledName ?? (proven !== name && proven !== guessed ? proven : undefined);
-  const keyFor = (pattern: string): string =>
-    joinKey(`${namespace}/Job/${pattern}`, selectLastingLabels(job, pattern, pattern));
   const lasting = selectLastingLabels(job, guessed, guessed);
-  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed, mayBeWord, runName, labels: lasting };
-}
-
-/**
- * Whether a label identifies a run. The UID and name labels that Kubernetes adds don't count, because they say nothing
- * about how the name was chosen.
- */
-function namesRun(key: string): boolean {
-  return PER_RUN_LABEL.test(key) && !/(?:controller-uid|job-name)$/.test(key);
+  const key = joinKey(`${namespace}/Job/${guessed}`, lasting);
+  const provenKey =
+    proven === guessed ? key : joinKey(`${namespace}/Job/${proven}`, selectLastingLabels(job, proven, proven));
+  return { key, provenKey, name: guessed, runName, pattern: guessed, labels: lasting };
 }
 
 /**
@@ -122,51 +130,53 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
   const { namespace = "", name, generateName } = job.metadata;
   // The placeholder keeps the owner's name from being read as a part of the Job's.
   const hide = (text: string): string => `-${text}-`.replace(`-${owner.name}-`, "-@-").slice(1, -1);
-  const byName = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) });
-  const pattern = byName.guessed;
+  const pattern = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) }).guessed;
   const byOwner = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
   const guessedOwner = pattern.includes("*") && byOwner.proven === owner.name ? owner.name : byOwner.guessed;
+  const labels = selectLastingLabels(
+    job,
+    pattern.replace("@", () => guessedOwner),
+    owner.name,
+  );
   const keyFor = (ownerName: string): string => {
-    const jobName = pattern.replace("@", () => ownerName);
-    const isNamedAfterOwner = pattern === "@" || pattern === "@-*";
-    const parts = [...(isNamedAfterOwner ? [] : [jobName]), ...selectLastingLabels(job, jobName, owner.name)];
-    return joinKey(`${namespace}/${owner.kind}/${ownerName}`, parts);
+    const jobName = pattern === "@" || pattern === "@-*" ? [] : [pattern.replace("@", () => ownerName)];
+    return joinKey(`${namespace}/${owner.kind}/${ownerName}`, [...jobName, ...labels]);
   };
-  return {
-    key: keyFor(guessedOwner),
-    provenKey: keyFor(owner.name),
-    name: guessedOwner,
-    mayBeWord: byName.mayBeWord || (byOwner.mayBeWord && guessedOwner !== owner.name),
-    labels: selectLastingLabels(
-      job,
-      pattern.replace("@", () => guessedOwner),
-      owner.name,
-    ),
-  };
+  return { key: keyFor(guessedOwner), provenKey: keyFor(owner.name), name: guessedOwner, pattern, labels };
 }
 
 /**
  * Returns the labels that tell this work from others with the same pattern, as `name=value`. A fixed name needs none, because two Jobs
- * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out.
+ * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out. So are numbers, versions
+ * and IDs, which may be new in each run: see input-results.ts.
  */
-function selectLastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
+export function selectLastingLabels(job: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
   if (!pattern.includes("*")) return [];
   const fixedWords = new Set(pattern.split(/[-.]/));
   // Shorter words turn up in other values by chance.
-  const generated = new Set(metadata.name.split(/[-.]/).filter((word) => word.length >= 3 && !fixedWords.has(word)));
-  return Object.entries(metadata.labels ?? {})
+  const generated = new Set(
+    job.metadata.name.split(/[-.]/).filter((word) => word.length >= 3 && !fixedWords.has(word)),
+  );
+  return Object.entries(job.metadata.labels ?? {})
     .flatMap(([key, value]) => {
-      if (PER_RUN_LABEL.test(key) || BOILERPLATE_LABEL.test(key)) return [];
-      if (value === shownName || `${value}-*` === shownName) return [];
-      const repeatsName = value.split(/[-._]/).some((word) => generated.has(word) || isCutOff(word, generated));
-      return repeatsName ? [] : `${key.slice(key.indexOf("/") + 1)}=${value}`;
+      if (BOILERPLATE_LABEL.test(key) || value === shownName || `${value}-*` === shownName) return [];
+      if (value.split(/[-._]/).some((word) => generated.has(word))) return [];
+      const lasting = lastingPartOf(value, job);
+      return lasting === "*" ? [] : `${key.slice(key.indexOf("/") + 1)}=${lasting}`;
     })
     .toSorted(compareText);
 }
 
-/** Whether the name has the start of this long hash. */
-function isCutOff(word: string, generated: ReadonlySet<string>): boolean {
-  return generated.values().some((part) => part.length >= 12 && word.startsWith(part));
+/** Returns a label's value with `*` for its first generated part and all that follows, such as `checkout-*`. */
+export function lastingPartOf(value: string, job: DeepReadonly<Job>): string {
+  if (/^v?\d/.test(value)) return "*";
+  if (!/\d/.test(value)) return value;
+  const name = `x-${value
+    .toLowerCase()
+    .replaceAll("_", "-")
+    .replace(/(?<=-)v?\d+\.\d.*/, "*")}`;
+  const star = findPatterns(name, { createdMs: createdMs(job), hasOwner: value.length < 32 }).guessed.indexOf("*");
+  return star === -1 ? value : `${value.slice(0, star - 2)}*`;
 }
 
 function joinKey(owner: string, parts: readonly string[]): string {

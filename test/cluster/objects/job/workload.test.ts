@@ -7,7 +7,7 @@ const UUID = "2cb85f3f-4a24-439a-9d99-8017f5e2fc57";
 const HASH = "3fa9c01d".repeat(7);
 const SECONDS = at(0) / 1_000;
 const HELM = { labels: { "app.kubernetes.io/managed-by": "Helm" } };
-const AIRFLOW = { labels: { task_id: "load", run_id: "scheduled-1", try_number: "2" } };
+const AIRFLOW = { labels: { task_id: "load", run_id: "20260102T0304", try_number: "2" } };
 
 function named(name: string, more: Partial<ObjectMeta> = {}): Job {
   return job({ metadata: meta(name, more) });
@@ -35,6 +35,8 @@ describe("the workload of a Job", () => {
     [`buildkite-${UUID}`, { labels: { "buildkite.com/job-uuid": UUID } }, "Job/buildkite-*", "guessed"],
     [`sync-${UUID}`, { labels: { message: UUID } }, "Job/sync-*", "guessed"],
     [`sync-${UUID}`, { labels: { "tenant-id": UUID } }, "Job/sync-*", "guessed"],
+    ["run-81327848-2b8a-4b18-3cfb-383b62f5e3b5", {}, "Job/run-*", "guessed"],
+    ["scan-x7k2p", { generateName: "scan-", labels: { of: "web-7d9c8b6f5d", chart: "scan-1.2", v: "v3" } }, "Job/scan-*/chart=scan-*, of=web-*", "proven"],
     ["e2e-48210", {}, "Job/e2e-*", "guessed"],
     ["app-build-7", {}, "Job/app-build-*", "guessed"],
     ["app-17-test", { labels: { "build-id": "17" } }, "Job/app-*-test", "guessed"],
