@@ -66,3 +66,7 @@ it.each<[string, string, object, unknown]>([
     ),
   ).toEqual(expected);
 });
+
+it("a new image is named even if each run has its own", () => {
+  expect(changeAfter([1, 2, 3].map((version) => [{ image: `app:v${version}` }]))).toBe("the image (now app:v3)");
+});

@@ -84,3 +84,8 @@ it.each(["sync-2", "sync-west"])("%s isn't new if an earlier process has seen it
   const jobs = [name.replace("2", "1").replace("west", "east"), name].map((one) => jobOf(one));
   expect(worksOf(jobs, "", `Job/${name}`)[1]).toBe(`Job/${name}`);
 });
+
+it("a name with a generated part that comes back doesn't join a neighbor's problem", () => {
+  const jobs = ["sync-x7k2p", "sync-users", "sync-users", "sync-x7k2p"].map((name) => jobOf(name));
+  expect(worksOf(jobs, "Job/sync-users")).toEqual(["Job/sync-*", "Job/sync-users", "Job/sync-users", "Job/sync-*"]);
+});
