@@ -49,7 +49,7 @@ describeReal("the ServiceMonitor of a controller", [...clusterTools, "kubectl", 
 
   /** Returns what the ServiceMonitor describes, with the token in the Secret that it names. */
   async function scrapeSettings(): Promise<object> {
-    const [monitor] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8")) as Json[] as [Json];
+    const [monitor] = objectsOf(readFileSync(manifest("monitoring.yaml"), "utf8")) as [Json];
     const [endpoint] = monitor["spec"].endpoints as [Json];
     const { name, key } = endpoint["authorization"].credentials;
     const secret = `/api/v1/namespaces/backup-controller/secrets/${name}`;
