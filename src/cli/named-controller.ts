@@ -1,5 +1,5 @@
 import { oneLine, StalewatchError } from "../library/base/index.ts";
-import { type ControllersReport, type ControllerView, splitType } from "../controllers/index.ts";
+import { type ControllersReport, type ControllerView, forNamedControllers, splitType } from "../controllers/index.ts";
 import { pluralOf } from "../cluster/sources/index.ts";
 import { resources } from "../library/kube/index.ts";
 import { didYouMean, UsageError } from "./errors.ts";
@@ -44,7 +44,7 @@ export function selectControllers(report: ControllersReport, name: string): Cont
     notes: report.notes.filter(
       (line) => !foreign.some(({ message, firstProblem = message }) => line.includes(firstProblem)),
     ),
-    unread: report.unread.filter(({ what }) => concerns(what)),
+    unread: report.unread.filter(({ what }) => concerns(what)).map((part) => forNamedControllers(part, controllers)),
   };
 }
 

@@ -35,3 +35,4 @@ export { LOOP_WINDOW_MS } from "./followed/write-loops.ts";
 export { CommandInputs } from "./causes/command-inputs.ts";
 export { type ProgramMetrics, readProgramMetrics } from "./causes/program-metrics.ts";
 export { isPodOf } from "./process/elections.ts";
+export { forNamedControllers } from "./unread.ts";

@@ -5,6 +5,7 @@ import type { ControllerView } from "./report.ts";
 import type { QueryContext } from "./row.ts";
 
 export const LEASES: string = pluralOf(resources.leases);
+const HOW_TO_NARROW = ". To check without them, name a controller or add --namespace";
 
 export function unreadEvidence(
   source: ObjectSource,
@@ -33,10 +34,20 @@ function unreadLeases(
   const { problem } = source.leases();
   if (problem === undefined) return [];
   const isClusterWide = namespaces.length + source.namespaces.length === 0;
-  const isNeeded = views.some(({ finding }) => finding?.cause === "not-installed");
-  const narrow = isClusterWide && !isNeeded ? ". To check a namespace without them, add --namespace" : "";
+  const isNeeded = views.some(looksUninstalled);
+  const narrow = isClusterWide && !isNeeded ? HOW_TO_NARROW : "";
   const message = `cannot determine which controllers have a leader: ${problem}${narrow}`;
   return [{ ...gap(LEASES, message), required: isClusterWide || isNeeded }];
+}
+
+/** Restates an unread part for a question about only these controllers, which needs Leases no more than one about a namespace. */
+export function forNamedControllers(part: Unread, views: readonly ControllerView[]): Unread {
+  if (part.what !== LEASES || views.some(looksUninstalled)) return part;
+  return { ...part, required: false, message: part.message.replace(HOW_TO_NARROW, "") };
+}
+
+function looksUninstalled({ finding }: ControllerView): boolean {
+  return finding?.cause === "not-installed";
 }
 
 function gap(what: string, message: string): Unread {

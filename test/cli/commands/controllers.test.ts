@@ -127,16 +127,17 @@ describe("stalewatch controllers of a cluster", () => {
   it.each([
     ["--all-namespaces", 1, /^warning: cannot determine which controllers have a leader: .* add --namespace$/m],
     ["--namespace=default", 0, /^note: cannot determine which controllers have a leader: /],
+    ["deployment", 0, /^note: cannot determine which controllers have a leader: .*\]\}$/m],
   ])("needs Leases for an all-clear with %s: exit code %i", async (scope, expected, message) => {
     cluster.forbid({ verb: "list", resource: "leases" });
     const { code, err } = await live([scope]);
     expect([code, err]).toEqual([expected, expect.stringMatching(message)]);
   });
 
-  it("does not take a controller for uninstalled because it may not list leases", async () => {
+  it.each([[[]], [["deployment"]]])("does not take a controller for uninstalled without Leases: %j", async (argv) => {
     deployments({});
     cluster.forbid({ verb: "list", resource: "leases" });
-    const { code, err } = await live();
+    const { code, err } = await live(argv);
     expect(code).toBe(1);
     expect(err).toMatch(/^warning: cannot determine which controllers have a leader: /);
   });
