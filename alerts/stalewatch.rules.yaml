@@ -834,7 +834,7 @@ groups:
               instance:stalewatch_internal_known:timestamp
               > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180)
             )
-            or -2 * ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
+            or on (cluster, job, program_id, program) -2 * ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
               and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
               unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
           )

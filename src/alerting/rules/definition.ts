@@ -39,6 +39,11 @@ interface Kept {
   readonly needsSidecar?: true;
   /** A label matcher, if only some of the rule's alerts are kept. */
   readonly only?: string;
+  /**
+   * Needed if the expression can go on measuring an alert that is being kept: the labels that match the two. They leave out the
+   * namespace, because `--label` may replace it in `ALERTS`, and Prometheus fails a rule that returns one alert twice.
+   */
+  readonly sameOn?: string;
 }
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */

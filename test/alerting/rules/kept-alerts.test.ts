@@ -144,6 +144,21 @@ describe.skipIf(promtoolMissing)("a kept alert", { timeout: 180_000 }, () => {
     ]);
   });
 
+  it("doesn't collide with its measured self if the user's label replaces the namespace", () => {
+    const groups = ruleFile({ labels: [["namespace", "monitoring"]] }).groups.flatMap((group) => {
+      const rules = group.rules.filter((rule) => "alert" in rule && rule.alert === "StalewatchControllerDown");
+      return rules.length > 0 ? { ...group, rules } : [];
+    });
+    const program = { namespace: "ops", job: "orders", program: "orders", program_id: "ops/orders" };
+    const downBeforeOutage = [
+      series("instance:stalewatch_internal_expected:timestamp", program, 1, 1),
+      { ...series("cluster:stalewatch_internal_outage:timestamp", {}, 1_200), from: 20 },
+    ];
+    expect(firedAlerts({ groups }, downBeforeOutage, 30)).toMatchObject([
+      { labels: { namespace: "monitoring" }, until: 31, wasInterrupted: false },
+    ]);
+  });
+
   it("says that it can't be checked, instead of quoting a value", () => {
     expect(renderedAlerts(ruleFile(), first, { StalewatchJobFailed: 40 })).toMatchObject([
       {
