@@ -16,7 +16,7 @@ const MAX_BYTES = 1 << 20;
 
 export type WitnessedCluster = Pick<Cluster, "transport"> & Partial<Pick<Cluster, "namespace">>;
 
-interface Times {
+interface LeaseTimes {
   readonly renewals: readonly number[];
   readonly dateMs: number;
 }
@@ -30,7 +30,8 @@ export async function rightClock(
   const isNow = (aheadMs: number) => (ms: number) => Math.abs(ms - local.now() - aheadMs) < FRESH_MS;
   using deadline = new Deadline(local, undefined).set(TIMEOUT_MS);
   for (const namespace of new Set(["kube-system", cluster.namespace ?? "kube-system"])) {
-    const read = (): Promise<Times | undefined> => timesIn(cluster, namespace, deadline.signal).catch(() => undefined);
+    const read = (): Promise<LeaseTimes | undefined> =>
+      timesIn(cluster, namespace, deadline.signal).catch(() => undefined);
     const times = await read();
     if (!times) continue;
     const [isLocal, isHeader] = [0, headerAheadMs].map((aheadMs) => times.renewals.some(isNow(aheadMs)));
@@ -47,7 +48,7 @@ export async function rightClock(
   return undefined;
 }
 
-async function timesIn({ transport }: WitnessedCluster, namespace: string, signal: AbortSignal): Promise<Times> {
+async function timesIn({ transport }: WitnessedCluster, namespace: string, signal: AbortSignal): Promise<LeaseTimes> {
   const { status, headers, body } = await transport.exchange({
     method: "GET",
     path: `/apis/coordination.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/leases?limit=${MAX_LEASES}`,

@@ -64,12 +64,12 @@ export function isAboutSuspect(dependency: Dependency): boolean {
   return dependency.startsWith(EVENTS_ABOUT) || dependency.startsWith(PODS);
 }
 
-type Workloads = Pick<SameWork, "workloadOf">;
+type WorkAssigner = Pick<SameWork, "workloadOf">;
 
 const JOB = typeKey(resources.jobs);
 
 /** Returns the keys under which other Jobs read this one. A Job that hasn't started never changes their findings. */
-function listSiblingKeys(job: DeepReadonly<Job>, workloads: Workloads): readonly (string | undefined)[] {
+function listSiblingKeys(job: DeepReadonly<Job>, workloads: WorkAssigner): readonly (string | undefined)[] {
   if (isUndecodable(job) || !hasStarted(job)) return [];
   const { key, provenKey } = workloads.workloadOf(job);
   return [...new Set([listKeyOf(job), ...(isFinishedJob(job) ? [key, provenKey] : [])])];
@@ -79,7 +79,7 @@ function listChangeKeys(
   resource: Resource,
   object: DeepReadonly<KubeObject>,
   withLabels: boolean,
-  workloads: Workloads,
+  workloads: WorkAssigner,
 ): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
@@ -116,9 +116,9 @@ export class Dependencies {
    * object.
    */
   #labels = 0;
-  readonly #workloads: Workloads;
+  readonly #workloads: WorkAssigner;
 
-  constructor(workloads: Workloads) {
+  constructor(workloads: WorkAssigner) {
     this.#workloads = workloads;
   }
 

@@ -43,12 +43,12 @@ const MAX_WORK_LENGTH = 100;
 /** The form of a label's value in Kubernetes, so that the name is safe in an alert, a link and a command. */
 const VALID_ANNOTATION = /^[a-z\d](?:[-\w.]{0,61}[a-z\d])?$/i;
 
-type Metadata = DeepReadonly<KubeObject>["metadata"];
+type JobMetadata = DeepReadonly<KubeObject>["metadata"];
 
-const workloads: WeakMap<Metadata, JobWorkload> = new WeakMap();
+const workloads: WeakMap<JobMetadata, JobWorkload> = new WeakMap();
 
 /** The last state of each recent Job, by UID. Most updates only change its status, and reading a name takes longer than decoding a Job. */
-const recent: BoundedMap<string, Metadata> = new BoundedMap(500);
+const recent: BoundedMap<string, JobMetadata> = new BoundedMap(500);
 
 export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
   const { namespace = "" } = job.metadata;
@@ -64,8 +64,8 @@ export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
   });
 }
 
-function hasSameNames(a: Metadata, b: Metadata): boolean {
-  const isSame = (field: keyof Metadata): boolean => a[field] === b[field] || isDeepStrictEqual(a[field], b[field]);
+function hasSameNames(a: JobMetadata, b: JobMetadata): boolean {
+  const isSame = (field: keyof JobMetadata): boolean => a[field] === b[field] || isDeepStrictEqual(a[field], b[field]);
   return (["name", "namespace", "generateName", "creationTimestamp", "labels", "ownerReferences"] as const).every(
     isSame,
   );
