@@ -168,7 +168,7 @@ roleRef:
   name: {{ $reader.name }}
 subjects:
   - kind: ServiceAccount
-    name: {{ quote . }}
+    name: {{ toYaml . }}
     namespace: {{ include "stalewatch.text" $.Values.prometheus.namespace | required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" | quote }}
 {{- end }}
 {{- end }}
