@@ -10,7 +10,7 @@ import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import type { ProgramFacts } from "./program.ts";
 
 export function sharedFailures({ byType, process }: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
-  const { members = [], total = 0 } = findCommonFailure(byType, context) ?? {};
+  const { members = [], total = 0, byType: compared = byType } = findCommonFailure(byType, context) ?? {};
   // The object that makes them the majority dates the finding.
   const deciding = members[Math.max(MIN_OBJECTS - 1, Math.floor(total / 2))];
   if (!deciding) return [];
@@ -18,10 +18,11 @@ export function sharedFailures({ byType, process }: ProgramFacts, context: Query
   const { type, lastStatusAt } = objects.waits;
   // They may be the leftovers of an uninstalled program.
   if (since === undefined || (lastStatusAt < context.recentFrom && process.state === "unknown")) return [];
+  const counted = compared.length < byType.length ? `${type.kind} objects` : "objects";
   const explanation = {
     text: "the cause may be in the operator, in a service that it needs, or in the objects",
     quote: oneLine(
-      `${members.length} of its ${total} objects fail the same way. ${objectText(type.kind, object)} says: ${object.failure}`,
+      `${members.length} of its ${total} ${counted} fail the same way. ${objectText(type.kind, object)} says: ${object.failure}`,
     ),
     next: [stepFor(type, object, "Read the full error.", "describe")],
   };
@@ -29,7 +30,7 @@ export function sharedFailures({ byType, process }: ProgramFacts, context: Query
     {
       ...stateEvidence("shared-failure", explanation, context.now),
       about: members.map(({ failed }) => keyOf(failed.metadata)),
-      alone: { reason: "ObjectsFail", message: "Most of its objects fail with the same message", since, object },
+      alone: { reason: "ObjectsFail", message: `Most of its ${counted} fail with the same message`, since, object },
     },
   ];
 }

@@ -23,11 +23,27 @@ export interface CommonFailure {
   })[];
   /** How many objects could have failed. */
   readonly total: number;
+  /** The types of those objects. */
+  readonly byType: readonly ControllerObjects[];
 }
 
+type FailureScope = Pick<QueryContext, "isSelected" | "recentFrom" | "now">;
+
+/** Most objects of one type are enough, because an operator's other types don't need what has broken. */
 export function findCommonFailure(
   byType: readonly ControllerObjects[],
-  { isSelected, recentFrom, now }: Pick<QueryContext, "isSelected" | "recentFrom" | "now">,
+  scope: FailureScope,
+): CommonFailure | undefined {
+  const candidates = [byType, ...(byType.length > 1 ? byType.map((objects) => [objects]) : [])];
+  return candidates
+    .values()
+    .map((some) => findAmong(some, scope))
+    .find(Boolean);
+}
+
+function findAmong(
+  byType: readonly ControllerObjects[],
+  { isSelected, recentFrom, now }: FailureScope,
 ): CommonFailure | undefined {
   const errors = byType.flatMap((objects) =>
     objects.failures.all().flatMap((one) => {
@@ -44,7 +60,7 @@ export function findCommonFailure(
   const candidate = areMost(errors.length, total) ? findMajority(errors) : undefined;
   const members = candidate ? errors.filter((one) => failAlike(one.failed, candidate.failed)) : [];
   if (!areMost(members.length, total)) return undefined;
-  return { members: members.sort((a, b) => (a.sinceMs ?? 0) - (b.sinceMs ?? 0)), total };
+  return { members: members.sort((a, b) => (a.sinceMs ?? 0) - (b.sinceMs ?? 0)), total, byType };
 }
 
 function countLive(objects: ControllerObjects, isSelected: (object: Digest) => boolean): number {

@@ -56,6 +56,19 @@ describe("objects that failed 15 days ago", () => {
 describe("objects that fail alike", () => {
   const others = [failing("first", "30m"), failing("second", "20m")];
 
+  it.each([
+    [0, "Most of its Widget objects fail with the same message"],
+    [3, undefined],
+  ])(
+    "count against the operator only if they're most of their type, beside %i healthy ones",
+    async (count, message) => {
+      const gadgets = ["a", "b", "c", "d", "e"].map((name) => ({ ...widget(`gadget-${name}`), kind: "Gadget" }));
+      const healthy = NAMES.slice(0, count).map((name) => widget(name));
+      const { finding } = await rowOf(...others, failing("third", "10m"), ...healthy, ...gadgets);
+      expect(finding?.message).toEqual(message && expect.stringContaining(message));
+    },
+  );
+
   it("are a warning that quotes them outside its message", async () => {
     const { finding, why, observations } = await rowOf(...others, failing("third", "10m"));
     const quote =
