@@ -27,6 +27,7 @@ interface ControllerRow {
 
 export interface ControllersAnswer {
   readonly controllers: readonly ControllerRow[];
+  readonly failingObjects?: readonly (Named & { readonly reason: string; readonly state: string })[];
 }
 
 export function findingResults(findings: readonly Finding[]): readonly string[] {
@@ -40,7 +41,12 @@ export function findingResults(findings: readonly Finding[]): readonly string[] 
 const SUMMARIES: ReadonlySet<string> = new Set(["job", "cronjob"]);
 
 /** Only of controllers with objects that wait or loop. */
-export function controllerResults({ controllers }: ControllersAnswer): readonly string[] {
+export function controllerResults({ controllers, failingObjects = [] }: ControllersAnswer): readonly string[] {
+  // Without evidence against its controller, a waiting object has the severity itself, and the controller only has a remark.
+  const severityOfObjects = (waiting: ControllerRow["waitingObjects"]): string | undefined =>
+    failingObjects.find((one) =>
+      waiting.some(({ kind, name, reason }) => kind === one.kind && name === one.name && reason === one.reason),
+    )?.state;
   return controllers
     .filter(({ name, waitingObjects, loops }) => !SUMMARIES.has(name) && waitingObjects.length + loops.length > 0)
     .flatMap(({ name, program, objects, waitingObjects, loops, finding }) =>
@@ -48,6 +54,9 @@ export function controllerResults({ controllers }: ControllersAnswer): readonly 
         `runs in ${program}`,
         `has ${objects?.total} objects, ${objects?.failing} failing, ${objects?.paused} paused`,
         ...(finding ? [`is ${finding.check} ${finding.severity}`] : []),
+        ...(finding?.severity === "info" && severityOfObjects(waitingObjects) === "warning"
+          ? [`is ${finding.check} warning`]
+          : []),
         ...(finding?.cause ? [`has the cause ${finding.cause}`] : []),
         ...waitingObjects.map((each) => `lets ${each.kind}/${each.name} wait: ${each.reason} ${each.since}`),
         ...loops.map((each) => `rewrites ${each.kind}/${each.name}`),
