@@ -207,7 +207,7 @@ describeReal("the status page", ["chromium"], () => {
     await expect.poll(() => page.isVisible("#frozen .banner")).toBe(fails);
   });
 
-  test("names both problems of a workload, and each list and link finds its own", async () => {
+  test("shows the phases of a workload's problem as one, which the link of each opens", async () => {
     const stage = await Stage.start(() => ({ keepLogs: true }));
     stage.failed("shop/other");
     await stage.pass(MINUTE);
@@ -219,21 +219,11 @@ describeReal("the status page", ["chromium"], () => {
     stage.stuck("shop/backup-3", { metadata });
     const page = await open(stage);
     expect(await rowsOf(page)).toEqual(["backup"]);
-    expect(await page.innerText(".row")).toMatch(/the bucket is gone.*Also: Job backup-3 is stuck/s);
-    for (const [list, check] of Object.entries({ failed: "job-failed", stuck: "image-pull" })) {
-      await page.click(`#count-${list}`);
-      expect(await page.locator(".row:has-text('backup') .check").innerText()).toBe(check);
-    }
-    for (const [check, text] of Object.entries({
-      "job-failed": "the bucket is gone",
-      "image-pull": "cannot be pulled",
-    })) {
+    expect(await page.innerText(".row")).toMatch(/backup-3:1 cannot be pulled/);
+    for (const check of ["job-failed", "image-pull"]) {
       await visit(page, `${stage.url}?finding=shop/CronJob/backup/${check}`);
-      expect(await page.innerText(".facts")).toContain(check);
-      expect([await page.innerText("#banner"), await page.innerText(".detail")]).toEqual([
-        "",
-        expect.stringContaining(text),
-      ]);
+      expect(await page.innerText("#banner")).toBe("");
+      expect(await page.innerText(".detail")).toMatch(/cannot be pulled.*backup-2.*No success in 2 runs/s);
     }
   });
 
