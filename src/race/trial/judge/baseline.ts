@@ -118,7 +118,7 @@ export class Baseline {
     const swaps = remaining.filter(([key]) => hasUsualCount(key) && this.#hasOtherNames(key, groups.get(key)));
     const isComparable = (fact: Fact): boolean =>
       !otherObjects.some((other) => isSameTypeAndStep(other, fact)) &&
-      !swaps.some(([, { step }]) => step?.position === fact.step?.position);
+      !swaps.some(([, swap]) => mayFollowSwap(fact, swap));
     const ahead = all.filter(isFurtherAlong).map(({ fact }) => fact);
     return all
       .filter(({ fact }) => !this.#isStatusOfRetry(fact))
@@ -281,6 +281,13 @@ export function typeAndField({ resource, field }: Fact): string {
 
 function isSameTypeAndStep(first: Fact, second: Fact): boolean {
   return first.resource === second.resource && first.step?.position === second.step?.position;
+}
+
+/** A number in the spec of another type, such as a Deployment's replicas, doesn't refer to the swapped object. */
+function mayFollowSwap(fact: Fact, swap: Fact): boolean {
+  const isOwnNumber =
+    fact.resource !== swap.resource && fact.field?.startsWith("spec.") && /^\d+$/.test(valueText(fact));
+  return swap.step?.position === fact.step?.position && !isOwnNumber;
 }
 
 /**

@@ -325,6 +325,16 @@ describe("the contents of objects", () => {
   });
 });
 
+it.each([
+  ["a number in another type's spec", { resource: "x", field: "spec.replicas" }, ["3", "1"], ["value"]],
+  ["no name there", { resource: "x", field: "spec.volumes[].name" }, ["a", "b"], []],
+  ["no number in its status", { resource: "x", field: "status.spares" }, ["3", "1"], []],
+  ["no number in the same type", { resource: REMAINS.resource, field: "spec.size" }, ["3", "1"], []],
+])("after one object took another's place, compares %s", (_, where, values, kinds) => {
+  const [usual, other] = values.map((text) => ({ ...REMAINS, kind: "value", ...where, value: text }));
+  expect(kindsOf(compare([REMAINS, usual], [{ ...REMAINS, name: "b" }, other]))).toEqual(kinds);
+});
+
 describe("a replaced value", () => {
   const replaced = { kind: "replaced", resource: "pods", name: "a", field: "spec.size" };
 
