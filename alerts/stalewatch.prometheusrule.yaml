@@ -848,8 +848,11 @@ spec:
                 instance:stalewatch_internal_known:timestamp
                 > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180)
               )
-              or on (cluster, job, program_id, program) -2 * ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
-                and on (cluster) last_over_time(cluster:stalewatch_internal_outage:timestamp[3m])
+              or -2 * ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
+                and on (cluster, program_id) (
+                  instance:stalewatch_internal_known:timestamp
+                  > on (cluster) group_left () (last_over_time(cluster:stalewatch_internal_outage:timestamp[3m]) - 180)
+                )
                 unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
             )
           for: 10m

@@ -40,10 +40,10 @@ interface Kept {
   /** A label matcher, if only some of the rule's alerts are kept. */
   readonly only?: string;
   /**
-   * Needed if the expression can go on measuring an alert that is being kept: the labels that match the two. They leave out the
-   * namespace, because `--label` may replace it in `ALERTS`, and Prometheus fails a rule that returns one alert twice.
+   * The rule's only hold leaves some alerts to the expression, so those mustn't be kept too. If `--label` has replaced one of
+   * their labels, the rule would return them twice, and Prometheus would fail it.
    */
-  readonly sameOn?: string;
+  readonly isOnlyIfHeld?: true;
 }
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */

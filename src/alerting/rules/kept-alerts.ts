@@ -32,12 +32,13 @@ export function keptDuring({ kept, heldBy = [] }: AlertRule, { controllerOnly }:
 export function withKept(expr: string, rule: AlertRule, overrides: Overrides): string {
   const during = keptDuring(rule, overrides);
   if (!rule.kept || during.length === 0) return expr;
-  const { labels, hasOwnerLabels, only, sameOn } = rule.kept;
+  const { labels, hasOwnerLabels, only, isOnlyIfHeld } = rule.kept;
   const owners = hasOwnerLabels ? (overrides.ownerLabels ?? []).map(ownerLabelName) : [];
   const series = during.length > 1 ? promql`(\n  ${during.join("\nor ")}\n)` : during.join("");
   const limit = series === UNWATCHED ? "" : `\nunless on (cluster) ${DAY_LONG_FAULT}`;
-  const kept = promql`or ${sameOn ? `on (${sameOn}) ` : ""}${KEPT} * ${firingAlerts(rule.name, only)}
-  and on (cluster) ${series + limit}`;
+  const hold = (isOnlyIfHeld && rule.heldBy?.[0]) || { on: "cluster", series };
+  const kept = promql`or ${KEPT} * ${firingAlerts(rule.name, only)}
+  and on (${hold.on}) ${hold.series + limit}`;
   return promql`max by (${[labels, ...owners].join(", ")}) (
   ${expr}
   ${kept}

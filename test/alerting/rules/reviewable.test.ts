@@ -50,7 +50,7 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
 
 /** Returns an alert's expression without the clause from kept-alerts.ts, which has the same form in each alert. */
 function conditionOf(expr: string): string {
-  return /^max by \(.*\) \(\n([^]*)\n {2}or (?:on \(.*\) )?-2 \* ALERTS\{/.exec(expr)?.[1]?.trim() ?? expr;
+  return /^max by \(.*\) \(\n([^]*)\n {2}or -2 \* ALERTS\{/.exec(expr)?.[1]?.trim() ?? expr;
 }
 
 describe("the rules that alerts need", () => {
