@@ -17,6 +17,7 @@ import type { LagStatus } from "./lag-status.ts";
 import { LateArrivals } from "./late-arrivals.ts";
 import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
 import { nextVersionState, judgeVersion, type VersionState } from "./version-state.ts";
+import { END_GRACE_MS } from "./watch-liveness.ts";
 
 /** The version that a cache reported at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
 export interface VersionObservation {
@@ -189,14 +190,16 @@ export class CacheLag {
   }
 
   /**
-   * Returns how long a cache must lack a change to count as stalled. That's less than the usual 90 s, down to half, if
-   * we may have noticed the change late ourselves.
+   * Returns how long a cache must lack a change to count as stalled. That's less than the usual 90 s, down to about
+   * half, if we may have noticed the change late ourselves.
    */
   #stalledAfterMs(version: bigint, isServerBehind: boolean): number {
-    const { head, noticeDelayMs = 0 } = this.#options;
+    const { head, isRelistable, noticeDelayMs = 0 } = this.#options;
     // With a fixed interval, reads show when a change was committed even while the head watch is dead.
-    if (head.probeIntervalMs === undefined && !isServerBehind && head.liveness?.wasDeadAfter(version))
-      return STALLED_AFTER_MS / 2;
+    if (head.probeIntervalMs === undefined && !isServerBehind && head.liveness?.wasDeadAfter(version)) {
+      // The dead watch was also given some grace. A relist is harmless, so it needn't wait for that on top.
+      return STALLED_AFTER_MS / 2 - (isRelistable ? END_GRACE_MS : 0);
+    }
     const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);
     return Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2);
   }

@@ -117,6 +117,22 @@ describe("the state of a cache", () => {
     expect(observe(110, 200).state).toBe("lagging");
   });
 
+  it.each([
+    [true, 35],
+    [false, 45],
+  ])(
+    "is stalled sooner after the head watch was dead: if it can be relisted (%s), after %s s",
+    (isRelistable, after) => {
+      const { head, read, event, observe } = rig({ isRelistable });
+      Object.assign(head, { probeIntervalMs: undefined, liveness: { wasDeadAfter: () => true } });
+      read(100, 0);
+      observe(100, 1);
+      event(110, 110);
+      expect(observe(100, 110 + after - 1).state).toBe("lagging");
+      expect(observe(100, 110 + after).state).toBe("stalled");
+    },
+  );
+
   it("takes reads into account that returned after the observation", () => {
     const { read, observe, status } = rig();
     read(100, 0);
