@@ -1,13 +1,11 @@
 import { type Family, type MetricDefinition, oneLine } from "../base/index.ts";
-import { type LabelSet, Series, type SeriesContext, type Slot } from "./series.ts";
+import { type LabelSet, Series, type SeriesContext } from "./series.ts";
 
 /** Counts the values that are missing from a closed label, so that a mistake in a caller cannot add series without limit. */
 const OTHER = "other";
 
 interface FamilyOptions extends SeriesContext {
   readonly definition: MetricDefinition;
-  /** Exports a new series. */
-  readonly add: (labels: LabelSet) => Slot | undefined;
   /** Maximum number of series. Further callers get one that is not exported. */
   readonly limit: { readonly max: number; readonly dropped: () => void } | undefined;
 }
@@ -51,13 +49,15 @@ export class SeriesFamily implements Family<string, Series> {
     const key = this.#keyOf(values);
     const found = this.#series.get(key);
     if (found) return found;
-    const { limit, add } = this.#options;
+    const { limit, store } = this.#options;
     if (limit && this.#series.size >= limit.max) {
       limit.dropped();
       return new Series(this.#options);
     }
     const shown = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, visible(value)]));
-    const created = new Series(this.#options, add(shown));
+    // A histogram is exported from its first observation on. Otherwise empty buckets would be most of a scrape.
+    if (this.definition.type !== "histogram") store?.record(shown, 0, undefined);
+    const created = new Series(this.#options, shown);
     this.#series.set(key, created);
     return created;
   }

@@ -2,28 +2,30 @@ import type { Counter, Gauge, Histogram, SpanContext } from "../base/index.ts";
 
 export type LabelSet = Readonly<Record<string, string>>;
 
-/** Holds one exported series, in prom-client. */
-export interface Slot {
+/** Holds the exported series of one family, in prom-client. */
+export interface SeriesStore {
   /** Takes an increase of a counter, the value of a gauge or an observation of a histogram. */
-  record(value: number, exemplarLabels: LabelSet | undefined): void;
-  remove(): void;
+  record(labels: LabelSet, value: number, exemplarLabels: LabelSet | undefined): void;
+  remove(labels: LabelSet): void;
 }
 
 /** Shared by all series of a family. */
 export interface SeriesContext {
   /** Called with the problem if a caller records an invalid value or label. */
   readonly report: (problem: string) => void;
+  /** Undefined if prom-client has rejected the family. */
+  readonly store: SeriesStore | undefined;
 }
 
-/** What callers hold of one series. Reports invalid values instead of throwing. Without a slot, it is not exported. */
+/** What callers hold of one series. Reports invalid values instead of throwing. Without labels, it is not exported. */
 export class Series implements Counter, Gauge, Histogram {
   readonly #context: SeriesContext;
-  #slot: Slot | undefined;
+  #labels: LabelSet | undefined;
   #gauge = 0;
 
-  constructor(context: SeriesContext, slot?: Slot) {
+  constructor(context: SeriesContext, labels?: LabelSet) {
     this.#context = context;
-    this.#slot = slot;
+    this.#labels = labels;
   }
 
   inc(by = 1, span?: SpanContext): void {
@@ -49,12 +51,12 @@ export class Series implements Counter, Gauge, Histogram {
 
   /** Callers may still hold this series after its removal. From now on, they change nothing. */
   remove(): void {
-    this.#slot?.remove();
-    this.#slot = undefined;
+    if (this.#labels) this.#context.store?.remove(this.#labels);
+    this.#labels = undefined;
   }
 
   #record(value: number, span?: SpanContext): void {
-    this.#slot?.record(value, span && exemplarLabelsOf(span));
+    if (this.#labels) this.#context.store?.record(this.#labels, value, span && exemplarLabelsOf(span));
   }
 }
 
