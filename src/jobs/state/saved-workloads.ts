@@ -44,16 +44,8 @@ function notAfter<T extends { readonly sinceMs: number }>(now: number, observed:
 
 /** Decodes the records of runs, and throws if they are invalid. */
 export function runsIn(saved: unknown): readonly SavedRuns[] {
-  const records = Array.isArray(saved) ? saved.map(withKindsOfInput) : undefined;
-  if (!records?.every(isRuns)) throw new Error("it contains an invalid record of runs");
-  return records;
-}
-
-/** Older records have one list of `inputs`, in which a hash of more than 12 bits is that of a run's name. */
-function withKindsOfInput(record: unknown): unknown {
-  if (!isRecord(record) || !isListOf(record["inputs"], { input: "number" })) return record;
-  const inputResults = Object.groupBy(record["inputs"], ({ input }) => (Number(input) < 4_096 ? "input" : "nameInput"));
-  return { ...record, inputResults };
+  if (!Array.isArray(saved) || !saved.every(isRuns)) throw new Error("it contains an invalid record of runs");
+  return saved;
 }
 
 function isRuns(value: unknown): value is SavedRuns {

@@ -1,5 +1,5 @@
 // Failures that a success, a deletion or a restart must not hide, each beside its healthy twin.
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
 import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
@@ -148,14 +148,9 @@ describe("sites that are backed up in turn", () => {
     expect(await play(results, (index) => ({ ...settings(index), pause: 10 }))).toBe("--------------!!!!!!--");
   });
 
-  it("keep their alert after a restart from a state with one list of inputs", async () => {
+  it("keep their alert after a restart, although the earlier runs are gone", async () => {
     await play("....x..x.", inTurn);
     await exporter.stop();
-    const file = `${stateDir}/observed-states.json`;
-    const saved = JSON.parse(readFileSync(file, "utf8"), (_, value) =>
-      value?.inputResults ? { ...value, inputResults: undefined, inputs: value.inputResults.input } : value,
-    );
-    writeFileSync(file, JSON.stringify(saved));
     for (const { metadata } of cluster.objects.list(resources.jobs).toSorted(byCreation).slice(0, 7)) {
       cluster.objects.delete(resources.jobs, metadata.name);
     }
