@@ -94,7 +94,7 @@ export class DiscoveryReader {
     const request = { ...requestFor(path, signal), accept: `${AGGREGATED},application/json`, ifNoneMatch: last?.etag };
     return this.#executor.run(request, async (response) => {
       if (last && response.status === 304) {
-        await readBody(response.body); // frees the connection
+        await readBody(response.body, 1); // frees the connection
         return last.listed;
       }
       const listed = listedIn(await readJson(response, request.subject));

@@ -1,10 +1,12 @@
 import { type ExchangeResponse, isRecord, oneLine } from "../base/index.ts";
 import { type ApiError, invalidResponse, statusError, type Subject } from "./errors.ts";
 import type { Codec, Raw } from "./wire/codec.ts";
+import { FRAME_LIMIT } from "./wire/frames.ts";
 import { openUnknown, PROTOBUF } from "./wire/protobuf-envelope.ts";
 
 /** Longer error bodies are pages of a proxy. */
 const MAX_ERROR_BODY = 1 << 20;
+const CHECK_ADDRESS = "check the address of the API server and any proxy in front of it";
 
 /** Converts a response with a status other than 2xx into an error. */
 export async function responseError(response: ExchangeResponse, subject: Subject, codec: Codec): Promise<ApiError> {
@@ -28,7 +30,10 @@ function statusIn(response: ExchangeResponse, bytes: Buffer): Raw | undefined {
 /** Parses the body of a 2xx response. Throws an `InvalidResponse` error if it is not complete JSON. */
 export async function readJson(response: ExchangeResponse, subject: Subject): Promise<unknown> {
   await requireJson(response, subject);
-  const bytes = await readBody(response.body);
+  const bytes = await readBody(response.body, FRAME_LIMIT + 1);
+  if (bytes.length > FRAME_LIMIT) {
+    throw invalidResponse(subject, `more than ${FRAME_LIMIT >> 20} MiB`, CHECK_ADDRESS);
+  }
   try {
     return JSON.parse(bytes.toString());
   } catch {
@@ -42,15 +47,11 @@ export async function requireJson(response: ExchangeResponse, subject: Subject):
   if (isJson(response)) return;
   const type = oneLine(response.headers["content-type"] ?? "no Content-Type");
   const start = startOf(await readBody(response.body, MAX_ERROR_BODY));
-  const remedy = "check the address of the API server and any proxy in front of it";
-  throw invalidResponse(subject, `expected JSON, but got ${type} (${start})`, remedy);
+  throw invalidResponse(subject, `expected JSON, but got ${type} (${start})`, CHECK_ADDRESS);
 }
 
 /** Reads a body, or at least its first `limit` bytes. */
-export async function readBody(
-  body: AsyncIterable<Uint8Array>,
-  limit: number = Number.POSITIVE_INFINITY,
-): Promise<Buffer> {
+export async function readBody(body: AsyncIterable<Uint8Array>, limit: number): Promise<Buffer> {
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const part of body) {

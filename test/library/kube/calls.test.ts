@@ -122,6 +122,7 @@ describe("an invalid response", () => {
   it.each([
     ["HTML", { headers: { "content-type": "text/html" }, body: ["<h1>Log in</h1>"] }, /text\/html.*proxy/],
     ["truncated JSON", { body: ['{"metadata":{"na'] }, /incomplete or invalid JSON/],
+    ["more than 64 MiB", { body: Array(65).fill(" ".repeat(2 ** 20)) }, /more than 64 MiB.*proxy/],
     ["an array", { body: ["[]"] }, /metadata is missing/],
   ])("with %s is an ApiError", async (_what, response, message) => {
     const { client } = clientFor([response]);

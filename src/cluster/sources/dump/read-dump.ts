@@ -16,6 +16,7 @@ import { isRecording, type Recording } from "./format.ts";
 import type { OpenLog } from "./marked-logs.ts";
 import { SectionParser } from "./sections.ts";
 import { textChunks } from "./text.ts";
+import { UnpackedSize } from "./unpacked-size.ts";
 
 export interface DumpOptions extends DumpSettings {
   /** Files, directories and archives. "-" is standard input. */
@@ -58,8 +59,14 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
   const dump = new Dump(now, options);
   const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    const reading = { ...options, dump, isInArchive: false, isInXz: false };
-    await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
+    let read = 0;
+    const onProgress = (progress: DumpProgress): void => {
+      ({ read } = progress);
+      options.onProgress?.(progress);
+    };
+    const unpacked = new UnpackedSize(() => file.size || read);
+    const reading = { ...options, dump, unpacked, isInArchive: false, isInXz: false };
+    await readInput({ ...file, open: () => withProgress(file, dump, { ...options, onProgress }) }, reading);
   }
   dump.end();
   return dump;
@@ -123,6 +130,7 @@ function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
 /** The state of reading one file on disk. */
 interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expectsRecording"> {
   readonly dump: Dump;
+  readonly unpacked: UnpackedSize;
   readonly isInArchive: boolean;
   readonly isInXz: boolean;
 }
@@ -138,7 +146,9 @@ function isCutArchive({ name }: DumpInput, start: string): boolean {
 async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
   const { dump, signal, isInArchive, isInXz } = reading;
   try {
-    const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
+    const content = await decompressed(file.open(), { xz: !isInXz });
+    const { start, close, usesXz = false, isCompressed } = content;
+    const bytes = reading.unpacked.counted(content.bytes);
     try {
       if (!isCompressed && isCutArchive(file, start)) throw new Error("unexpected end of file");
       const format = archiveFormat(start);
@@ -184,6 +194,7 @@ async function readArchive(archive: DumpInput, files: AsyncIterable<ArchivedFile
   const reread = archive.path !== undefined && archive.size ? readerOf(archive.path) : undefined;
   for await (const file of files) {
     signal?.throwIfAborted();
+    reading.unpacked.check();
     // A slice alone would keep the whole path in memory.
     const path = structuredClone(file.path.slice(-MAX_PATH_LENGTH));
     const name = `${archive.name}/${oneLine(path)}`;

@@ -250,7 +250,7 @@ interface ReadPosition extends Pick<RecordingEnd, "name" | "lastAt"> {
 }
 
 function badRecordingError(cause: unknown, { name, line, isReading, lastAt }: ReadPosition): StalewatchError {
-  if (cause instanceof StalewatchError) return cause;
+  if (cause instanceof StalewatchError && cause.code !== "FILE_UNREADABLE") return cause;
   const where = `${name} line ${isReading ? line + 1 : line}`;
   const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
   const remedy = mayBeDump ? "use stalewatch jobs -f to read a dump" : "";

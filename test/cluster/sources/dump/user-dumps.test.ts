@@ -2,6 +2,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
+import { pack } from "tar-stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { Dump } from "../../../../src/cluster/sources/index.ts";
@@ -42,6 +43,32 @@ const run = (...argv: string[]) => stalewatch("jobs", ...argv);
 
 const replaced = (bytes: Buffer, from: string, to: string): Buffer =>
   Buffer.from(bytes.toString("latin1").replaceAll(from, to), "latin1");
+
+describe("a small file that unpacks to a huge one", () => {
+  const spaces = Array(600).fill(gzipSync(" ".repeat(2 ** 20)));
+  const REFUSAL = "unpacks to more than 500 times its size";
+
+  it("is refused as a dump, and the objects before the limit are kept", async () => {
+    const archive = pack();
+    archive.entry({ name: "jobs.json" }, jsonList([job]));
+    archive.entry({ name: "main.log", size: 2 ** 32 }).on("error", () => {});
+    let start = Buffer.alloc(0);
+    for await (const chunk of archive) {
+      start = Buffer.concat([start, chunk as Buffer]);
+      if (start.includes("main.log")) break;
+    }
+    const dump = await dumpOf(Buffer.concat([gzipSync(start), ...spaces]));
+    expect(dump.unread.list()).toMatchObject([{ required: true, message: expect.stringContaining(REFUSAL) }]);
+    expect(dump.kept).toBe(1);
+  });
+
+  it("is refused as a recording, with its name", async () => {
+    const first = JSON.stringify({ at: "2026-01-02T03:20:05Z", type: "ADDED", object: job });
+    const folder = folderOf({ "night.ndjson.gz": Buffer.concat([gzipSync(`${first}\n`), ...spaces]) });
+    const { err } = await stalewatch("replay", join(folder, "night.ndjson.gz"));
+    expect(err).toContain(`night.ndjson.gz line 2: ${REFUSAL}`);
+  });
+});
 
 describe("an archive", () => {
   it.each<[string, (files: Files) => Buffer | Promise<Buffer>]>([
