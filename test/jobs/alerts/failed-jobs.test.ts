@@ -289,6 +289,16 @@ describe("a failed Job with a TTL", () => {
     expect(await reported()).toEqual([]);
   });
 
+  it("ends when its owner starts to be deleted", async () => {
+    cluster.objects.patch(resources.cronJobs, "export", { metadata: { finalizers: ["example.com/cleanup"] } });
+    run("a", "Failed");
+    await remove("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+    cluster.objects.delete(resources.cronJobs, "export");
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
   it("ends after 24 hours without an owner", async () => {
     ownerReferences = [];
     run("a", "Failed", { agoMs: DAY_MS - 5_000 });

@@ -25,3 +25,16 @@ describe("a failure that is added after later successes", () => {
     expect(record.failures).toHaveLength(open);
   });
 });
+
+describe("a saved success, which has no Job name", () => {
+  it.each([
+    ["is the same run as its Job", 1, 1],
+    ["isn't a Job from another time", 2, 2],
+  ])("%s", (_, hour, runs) => {
+    const [saved, record] = [new RecordOfRuns("shop/Job/app-*"), new RecordOfRuns("shop/Job/app-*")];
+    saved.add(finished("app-aqzeu", hour, "Complete", 1));
+    record.add(finished("app-aqzeu", 1, "Complete", 1));
+    record.addMissing(saved.recent.map((run) => ({ ...run, job: "" })));
+    expect(record.recent).toHaveLength(runs);
+  });
+});
