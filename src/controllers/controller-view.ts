@@ -7,18 +7,18 @@ import { oneLine } from "../library/base/index.ts";
 import { isOfKubernetes } from "../library/kube/index.ts";
 import { writeLoop } from "../checks/index.ts";
 import { rfc3339 } from "../cluster/findings/index.ts";
-import { type Digest, domainOf, type ProfiledType } from "../cluster/profiles/index.ts";
+import { type Digest, domainOf, type ProfiledType, type Wait } from "../cluster/profiles/index.ts";
 import { pluralOf } from "../cluster/sources/index.ts";
 import type { ControllerView, StatusAndWhy } from "./report.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";
-import { assess, findingAt, rateLoop } from "./followed/assess.ts";
+import { assess, findingAt, rateLoop, rateWait } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ReadyTimes } from "./delays/ready-times.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { controllerFinding, silencedUntil, timeText, worstOf } from "./diagnoses/problem.ts";
-import { evidenceAmong } from "./diagnoses/blame.ts";
+import { evidenceAmong, type WaitsInQuestion } from "./diagnoses/blame.ts";
 import { failuresInEvents } from "./causes/object-failures.ts";
 import { type OverdueObject, overdueObjects } from "./failing/overdue.ts";
 import { conversionProblem } from "./diagnoses/unreadable-type.ts";
@@ -92,7 +92,9 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);
   const { name, program, byType, process, unreadable = [], unchecked } = row;
-  const examined = byType.map((objects) => examine(objects, row, context));
+  const inQuestion = byType.map((objects) => findWaits(objects, row, context));
+  const evidence = evidenceAmong(inQuestion, context.thresholds);
+  const examined = inQuestion.map((one) => examine(one, evidence, row, context));
   const { problem, why, pending, facts, observations, ...log } = investigate(
     row,
     examined,
@@ -164,30 +166,45 @@ function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext
   return needsRoles && links.problem !== undefined ? [oneLine(`Roles were not read: ${links.problem}`)] : [];
 }
 
-/** Finds one type's waits, write loops and problems. As a side effect, it updates `objects.waits.isUninstalled`. */
-function examine(objects: ControllerObjects, row: ControllerRow, context: ViewContext): ExaminedType {
+/** As a side effect, it updates `objects.waits.isUninstalled`. */
+function findWaits(objects: ControllerObjects, { process }: ControllerRow, context: ViewContext): WaitsInQuestion {
   const { now, isSelected, thresholds } = context;
   const { type } = objects.waits;
   // Only the row knows about the process, so we pass this on before `at()` reads it. A deletion that waits for an
   // uninstalled controller gets no grace period, because nothing will remove its finalizer.
-  objects.waits.isUninstalled = isUninstalled(row.process, type, now);
+  objects.waits.isUninstalled = isUninstalled(process, type, now);
   const waits = objects.waits.at(now).filter(({ object }) => isSelected(object));
+  const knownUntil = Math.min(now, context.coverageOf(type).knownUntil);
+  // Listing Events is expensive, and a remark may last forever.
+  const mayBeRejected =
+    !type.policy.hasProfile && waits.some((wait) => rateWait(wait, thresholds, knownUntil) === "warning");
+  const rejected = failuresInEvents(mayBeRejected ? waits : [], type, process.workload, context);
+  return { objects, waits, rejected, knownUntil };
+}
+
+/** Finds one type's write loops and problems. `evidence` has the waits that count against the controller. */
+function examine(
+  given: WaitsInQuestion,
+  evidence: ReadonlySet<Wait>,
+  row: ControllerRow,
+  context: ViewContext,
+): ExaminedType {
+  const { objects, waits, knownUntil } = given;
+  const { now, isSelected, thresholds } = context;
+  const { type } = objects.waits;
   const loops = objects.loops
     .at(now)
     .filter(({ object }) => isSelected(object))
     .toSorted((a, b) => a.sinceMs - b.sinceMs);
-  const knownUntil = Math.min(now, context.coverageOf(type).knownUntil);
   const ofAll = assess(waits, thresholds, knownUntil);
-  // Listing Events is expensive, and a remark may last forever.
-  const mayBeRejected = (ofAll.severity ?? "info") === "info" || type.policy.hasProfile ? [] : waits;
-  const rejected = failuresInEvents(mayBeRejected, type, row.process.workload, context);
-  const total = row.byType.reduce((sum, other) => sum + other.waits.size, 0);
   const ofEvidence = assess(
-    evidenceAmong({ type, waits, rejected, total }, thresholds, knownUntil),
+    waits.filter((wait) => evidence.has(wait)),
     thresholds,
     knownUntil,
   );
-  const isBlamed = ofEvidence.severity !== undefined;
+  // A silenced object must not hide the others.
+  const hidesOthers = ofEvidence.silencedUntilMs !== undefined && ofAll.silencedUntilMs === undefined;
+  const isBlamed = ofEvidence.severity !== undefined && !hidesOthers;
   const assessment = isBlamed ? ofEvidence : ofAll;
   const dependency = assessment.due
     .values()
@@ -201,7 +218,7 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
       return severity && loopProblem(type, loop, severity, until);
     }),
   ];
-  return { objects, waits, rejected, knownUntil, loops, problems: problems.filter((problem) => problem !== undefined) };
+  return { ...given, loops, problems: problems.filter((problem) => problem !== undefined) };
 }
 
 /**

@@ -6,12 +6,11 @@
 // fault is only mentioned in the evidence.
 import { omitUndefined, oneLine } from "../library/base/index.ts";
 import { type QuotedLogLine, withLogLine } from "../cluster/findings/index.ts";
-import type { Digest } from "../cluster/profiles/index.ts";
 import type { ControllerView } from "./report.ts";
 import { explainCause, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/ruled-out.ts";
 import { selectCauses, type CauseEvidence, type EvidenceKind, rankEvidence, problemScope } from "./causes/evidence.ts";
-import { gatherEvidence, type TypeState } from "./causes/gather.ts";
+import { gatherEvidence } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
 import { otherNamespace } from "./causes/other-namespace.ts";
@@ -20,6 +19,7 @@ import type { ProgramFacts } from "./causes/program.ts";
 import { sharedFailures } from "./causes/shared-failure.ts";
 import { explainNoAnswer } from "./causes/unreconciled.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
+import type { WaitsInQuestion } from "./diagnoses/blame.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./diagnoses/failing-program.ts";
 import { type ControllerProblem, worstOf } from "./diagnoses/problem.ts";
 import { stopProblem, withSeverityOfCause } from "./diagnoses/stopped-process.ts";
@@ -38,11 +38,7 @@ const COMMON: ReadonlySet<EvidenceKind> = new Set(["failed-reconcile", "unclear-
 const ONLY_LOG_EXPLAINS: ReadonlySet<EvidenceKind> = new Set(["pod-down", "fatal-panic"]);
 
 /** The state of one type of a row, with its problems. */
-export interface ExaminedType extends TypeState {
-  /** The messages of the Warning Events with which the controller has answered waiting objects. */
-  readonly rejected: ReadonlyMap<Digest, string>;
-  /** We've seen all reconciles up to this wall time. */
-  readonly knownUntil: number;
+export interface ExaminedType extends WaitsInQuestion {
   readonly loops: readonly WriteLoop[];
   readonly problems: readonly ControllerProblem[];
 }

@@ -29,6 +29,7 @@ export type { Profile } from "./profile.ts";
 export * from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
 export { mayWait, waitsAmong } from "./rules/apply.ts";
+export { holdsWorker } from "./rules/busy.ts";
 export { BURST_MS, countedFrom, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
 export {
   reconciledChangeAt,

@@ -4,32 +4,54 @@
 // takes an ignored edit, two objects that are overdue while it handles nothing, or most of its objects. Evidence from its
 // process and its log comes later, in severity.ts and with-cause.ts.
 import { isOfKubernetes } from "../../library/kube/index.ts";
-import type { Digest, ProfiledType, Wait } from "../../cluster/profiles/index.ts";
+import type { ThresholdRules } from "../../cluster/findings/index.ts";
+import { type Digest, holdsWorker, type ProfiledType, type Wait } from "../../cluster/profiles/index.ts";
 import { areMost } from "../failing/common-failure.ts";
 import { rateWait, SECOND_OBJECT } from "../followed/assess.ts";
-import type { ThresholdRules } from "../../cluster/findings/index.ts";
+import type { ControllerObjects } from "../row.ts";
 
-interface WaitsInQuestion {
-  readonly type: ProfiledType;
+/** The waits of one type. */
+export interface WaitsInQuestion {
+  readonly objects: ControllerObjects;
   readonly waits: readonly Wait[];
-  /** The objects that the controller has answered with only a Warning Event, as some do for an invalid one. */
-  readonly rejected: ReadonlyMap<Digest, unknown>;
-  /** How many objects the controller has, of all types. */
-  readonly total: number;
+  /** The objects that the controller has answered with only a Warning Event, as some do for an invalid one, and its message. */
+  readonly rejected: ReadonlyMap<Digest, string>;
+  /** We've seen all reconciles up to this wall time. */
+  readonly knownUntil: number;
 }
 
-/** Returns the waits that count against the controller. `now` is the time up to which we've seen all reconciles. */
-export function evidenceAmong(given: WaitsInQuestion, rules: ThresholdRules, now: number): readonly Wait[] {
-  const { type, waits, rejected, total } = given;
-  const overdue = waits.filter((wait) => {
-    // Only a profile can tell which new objects are meant for this controller.
-    const isUntouched = wait.reason === "NeverReconciled" && !wait.report && !rejected.has(wait.object);
-    return !wait.isRemark && !(isUntouched && !type.policy.reactsAtOnce) && rateWait(wait, rules, now, SECOND_OBJECT);
+/** Takes all types of a controller, and returns the waits that count against it. */
+export function evidenceAmong(all: readonly WaitsInQuestion[], rules: ThresholdRules): ReadonlySet<Wait> {
+  const total = all.reduce((sum, { objects }) => sum + objects.waits.size, 0);
+  const lastReconcileAt = Math.max(...all.map(({ objects }) => objects.waits.lastTraceAt));
+  const byType = all.map((one) => {
+    const overdue = one.waits.filter((wait) => isOverdue(wait, one, rules));
+    return { ...one, overdue, unanswered: overdue.filter((wait) => isUnanswered(wait, one)) };
   });
-  if (areMost(overdue.length, total)) return overdue;
-  const unanswered = overdue.filter(({ object, isHeld, report }) => report ?? !(isHeld || rejected.has(object)));
-  const isIgnored = (wait: Wait): boolean => isOwed(wait, type) && rateWait(wait, rules, now) !== undefined;
-  return unanswered.some(isIgnored) || unanswered.filter((wait) => !wait.isOvertaken).length > 1 ? unanswered : [];
+  const isSilent = ({ isOvertaken, sinceMs }: Wait): boolean => !isOvertaken && sinceMs > lastReconcileAt;
+  const handlesNothing = byType.flatMap(({ unanswered }) => unanswered.filter(isSilent)).length > 1;
+  const evidence = byType.flatMap(({ objects, overdue, unanswered, knownUntil }) => {
+    if (areMost(overdue.length, total)) return overdue;
+    const ignoresEdit = unanswered.some(
+      (wait) => isOwed(wait, objects.waits.type) && rateWait(wait, rules, knownUntil),
+    );
+    // The watch of one type can be dead while the controller reconciles the others.
+    const ignoresType = unanswered.filter(({ isOvertaken }) => !isOvertaken).length > 1;
+    return ignoresEdit || ignoresType || handlesNothing ? unanswered : [];
+  });
+  return new Set(evidence);
+}
+
+function isOverdue(wait: Wait, { objects, rejected, knownUntil }: WaitsInQuestion, rules: ThresholdRules): boolean {
+  // Only a profile can tell which new objects are meant for this controller.
+  const isUntouched = wait.reason === "NeverReconciled" && !wait.report && !rejected.has(wait.object);
+  if (wait.isRemark || (isUntouched && !objects.waits.type.policy.reactsAtOnce)) return false;
+  return rateWait(wait, rules, knownUntil, SECOND_OBJECT) !== undefined;
+}
+
+/** A reconcile that has begun and never ends is no answer. */
+function isUnanswered({ object, reason, isHeld, report }: Wait, { rejected }: WaitsInQuestion): boolean {
+  return report !== undefined || (reason === "WorkOverdue" && holdsWorker(object)) || !(isHeld || rejected.has(object));
 }
 
 /** Whether a working controller would certainly have reacted. Those of the control plane leave no new object to others. */

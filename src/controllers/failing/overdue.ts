@@ -35,6 +35,7 @@ export function overdueObjects(
     (one) => one?.check === noAnswer.id && one.severity !== "info" && one.reason !== "ObjectsFail",
   );
   const covered = new Set(alerting.flatMap((one) => one?.waiting?.assessment.due ?? []));
+  const isHeard = alerting.some((one) => one?.silencedUntil === undefined);
   return examined.flatMap(({ objects, waits, rejected, knownUntil, problems }) => {
     const { type, isUninstalled } = objects.waits;
     const { cause } = problems.find(({ waiting }) => waiting) ?? {};
@@ -46,7 +47,9 @@ export function overdueObjects(
       if (cause === "scaled-to-zero" || (isDeletion ? wait.isRemark : cause === "not-installed")) return [];
       const isOrphan = isDeletion && mayBeGone && object.hasFinalizer;
       const isAnswered = wait.isHeld || rejected.has(object);
-      const isCovered = covered.has(wait) || (alerting.length > 0 && !isAnswered);
+      // A stopped process can't finish what it had begun.
+      const isCutOff = wait.sinceMs + wait.graceMs >= (process.stoppedAt ?? Infinity);
+      const isCovered = covered.has(wait) || (isHeard && (!isAnswered || isCutOff));
       const describe: OverdueObject["describe"] = () => {
         const what = rule.describe(wait, `this ${type.kind}`, timeText(countedFrom(wait), now));
         const own = rejected.get(object) ?? object.failure ?? object.message;

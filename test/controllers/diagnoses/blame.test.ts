@@ -36,6 +36,11 @@ const FAILED: Shape = {
   spec: { size: 1 },
   status: { ...READY, conditions: [condition("Ready", "False", "3h", "LoginFailed")] },
 };
+const HUNG: Shape = {
+  written: "3h",
+  status: { ...READY, conditions: [condition("Reconciling", "True", "3h", "Progressing")] },
+};
+const SILENCED: Shape = { metadata: { annotations: { [annotationNames.silence]: `no-answer=${ahead("1h")}` } } };
 const DELETED = deleted("3h", "example.com/cleanup");
 
 const widgets = (...shapes: Shape[]) => shapes.map((shape, index) => widget(`w${index}`, shape));
@@ -56,6 +61,18 @@ describe("beside four healthy objects", () => {
     ["stuck work in two objects", [STUCK, STUCK], ["w0", "w1"]],
     ["stuck work in half of them", [STUCK, STUCK, STUCK, STUCK], ["w0", "w1", "w2", "w3"]],
     ["stuck work in most of them", [STUCK, STUCK, STUCK, STUCK, STUCK], [OPERATOR]],
+    ["a reconcile that hangs", [HUNG], ["w0"]],
+    ["two reconciles that hang", [HUNG, HUNG], [OPERATOR]],
+    ["two reconciles that hang while the operator handles others", [HUNG, HUNG, reconciled("1m")], ["w0", "w1"]],
+    [
+      "two reconciles that hang while the operator rejects others",
+      [
+        HUNG,
+        HUNG,
+        { ...FAILED, created: "1m", status: { conditions: [condition("Ready", "False", "1m", "Invalid")] } },
+      ],
+      ["w0", "w1"],
+    ],
     ["a new object", [UNTOUCHED], ["w0"]],
     ["any number of new objects", Array.from({ length: 5 }, () => UNTOUCHED), ["w0", "w1", "w2", "w3", "w4"]],
     ["a new object while the operator handles others", [UNTOUCHED, reconciled("1h")], []],
@@ -67,6 +84,7 @@ describe("beside four healthy objects", () => {
     ["a late edit while the operator handles others", [LATE, changed("4m"), reconciled("1m")], ["w0"]],
     ["an ignored edit", [changed("20m"), reconciled("1m")], [OPERATOR]],
     ["an ignored edit and a new object", [changed("20m"), UNTOUCHED], [OPERATOR]],
+    ["a silenced edit and a new object", [{ ...changed("20m"), ...SILENCED }, UNTOUCHED], ["w1"]],
     ["an ignored edit and stuck work", [changed("20m"), STUCK], ["w1", OPERATOR]],
     ["a deletion", [DELETED], ["w0"]],
     ["a deletion of something that's in use", [deleted("3h", "example.com/in-use")], []],
@@ -83,6 +101,47 @@ describe("beside four healthy objects", () => {
     ["a paused object", [{ ...STUCK, spec: { suspend: true } }], []],
   ])("%s alerts for %j", async (_, shapes, alerts) => {
     expect(await alertsOf(...widgets(...shapes), ...healthy(4), ...widgetOperator())).toEqual(alerts);
+  });
+});
+
+describe("a frozen operator", () => {
+  const gadget = maker("example.com/v1", "Gadget", { status: READY });
+
+  it("is blamed for two overdue objects of different types, unless it has handled something since", async () => {
+    const items = [widget("w0", LATE), gadget("g0", LATE), ...widgetOperator()];
+    expect(await alertsOf(...items)).toEqual([OPERATOR]);
+    const other = maker("example.com/v1", "Gizmo")("newer", reconciled("1m"));
+    expect(await alertsOf(...items, other)).toEqual(["g0", "w0"]);
+  });
+
+  it("is blamed for work that outlasts its timeout, even if its profile doesn't name that", async () => {
+    const items = [...widgets(...[1, 2].map(() => ({ ...STUCK, spec: { timeout: "30s" } }))), ...healthy(4)];
+    const report = await reportOf([...items, ...widgetOperator()], [{ group: "example.com", resource: "*" }]);
+    expect(report.controllers.filter(hasProblem)).toMatchObject([{ status: "warning" }]);
+    expect(report.failingObjects.filter((one) => !one.isOperatorProblem)).toEqual([]);
+  });
+});
+
+describe("a stopped operator", () => {
+  it.each([
+    ["150m", [OPERATOR]],
+    ["1h", ["w0", OPERATOR]],
+  ])("only covers work that wasn't overdue when it stopped %s ago", async (stopped, alerts) => {
+    expect(await alertsOf(...widgets(STUCK), ...healthy(4), ...widgetOperator(stopped))).toEqual(alerts);
+  });
+
+  it("is critical for a new object, although an ignored edit is silenced", async () => {
+    const items = widgets({ ...changed("20m"), ...SILENCED }, UNTOUCHED);
+    const { controllers } = await reportOf([...items, ...widgetOperator("1h")]);
+    expect(controllers.filter(hasProblem)).toMatchObject([{ status: "critical" }]);
+  });
+});
+
+describe("a silenced object", () => {
+  it("doesn't hide one of another type", async () => {
+    const gadget = maker("example.com/v1", "Gadget", { status: READY })("g0", LATE);
+    const items = [...widgets({ ...changed("20m"), ...SILENCED }, reconciled("1m")), gadget];
+    expect(await alertsOf(...items, ...widgetOperator())).toEqual(["g0"]);
   });
 });
 

@@ -3,6 +3,7 @@
 // Suppose that a controller with one worker spends ten minutes upgrading a release. A change to that object has to
 // wait, and so does a change to any other, although nothing is wrong. Each export covers one such excuse, and returns
 // the wall time at which it runs out, or -Infinity if it doesn't apply.
+import type { Digest } from "../digest.ts";
 import { saysWorkerRuns } from "../meanings.ts";
 import { PRECISION_MS, type WaitStart } from "../starts.ts";
 import { workUntil } from "./overdue-work.ts";
@@ -15,7 +16,7 @@ const NEVER = Number.NEGATIVE_INFINITY;
 /** Returns until when work on the same object may delay a change, because only one worker reconciles an object at a time. */
 export function ownWorkUntil(history: ObjectHistory, siblings: SiblingFacts): number {
   const until = workUntil(history, siblings);
-  if (siblings.type.policy.hasProfile || holdsWorker(history)) return until;
+  if (siblings.type.policy.hasProfile || holdsWorker(history.object)) return until;
   return Math.min(until, lastSeenAt(history) + SEEN_BUSY_MS);
 }
 
@@ -28,7 +29,7 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
     if (seenAt + PRECISION_MS < siblings.lastStatusAt) return NEVER;
     const until = ownWorkUntil(history, siblings);
     if (!areMany) return until;
-    return holdsWorker(history) ? Math.min(until, seenAt + SEEN_BUSY_MS) : NEVER;
+    return holdsWorker(history.object) ? Math.min(until, seenAt + SEEN_BUSY_MS) : NEVER;
   };
   return histories.reduce((until, history) => Math.max(until, untilOf(history)), NEVER);
 }
@@ -44,7 +45,7 @@ export function queueUntil({ sinceMs }: WaitStart, context: RuleContext): number
  * Whether the work occupies a worker. `Progressing` or `Pending` usually means waiting for something else, which can
  * last forever after a user's mistake.
  */
-function holdsWorker({ object: { work } }: ObjectHistory): boolean {
+export function holdsWorker({ work }: Digest): boolean {
   return work !== undefined && (work.timeoutMs !== undefined || saysWorkerRuns(work.name));
 }
 

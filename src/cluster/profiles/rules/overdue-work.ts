@@ -27,8 +27,10 @@ export const overdueWork: WaitRule = {
     if (!work) return undefined;
     const start = startAt(work.at, changedAt, "status");
     const wait = timerWait(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
+    if (!wait) return undefined;
     // Only a controller that is known to give up at its timeout would have said something by now.
-    return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
+    const isHeld = wait.isHeld || !context.type.profile.timeout;
+    return { ...wait, detail: work.name, isHeld, isOvertaken: wait.isOvertaken || wait.isHeld };
   },
   describe: ({ detail }, objects, since) => `No progress on ${objects} since ${since}, in ${detail}`,
 };
