@@ -58,8 +58,13 @@ function outcomeIn(json: Json): string {
   return phaseIn(json) || phaseIn({ status: mapIn(mapIn(json, "status"), "state") });
 }
 
-/** Returns when a finished run without a fault ended, unless someone has stopped it. */
-export function successIn(json: Json, { statusWrite, createdAt }: Digest): number | undefined {
+/** Returns when a finished run succeeded. If it says so itself, a fault in a part or in an earlier attempt doesn't matter. */
+export function successIn(json: Json, { statusWrite, createdAt }: Digest, isFine: boolean): number | undefined {
+  const outcomes = [
+    outcomeIn(json),
+    ...conditionsIn(json).flatMap(({ type, status }) => (status === "True" ? type : [])),
+  ];
+  if (!isFine && !outcomes.some((name) => /^succeeded$/i.test(name))) return undefined;
   const wasStopped = /cancel|skip|stop|terminat/i.test(outcomeIn(json));
   return wasStopped ? undefined : (endTimeIn(json) ?? statusWrite?.at ?? createdAt);
 }

@@ -46,7 +46,7 @@ export interface Fault extends Pick<ParsedCondition, "at" | "generation"> {
 
 export function faultIn(json: Json): Fault | undefined {
   const status = mapIn(json, "status");
-  const own = currentOf(conditionsIn(json));
+  const own = withoutRepaired(currentOf(conditionsIn(json)));
   const ready = own.findLast((one) => one.status === "True" && /^ready$/i.test(one.type));
   const isReady = ready !== undefined || status["ready"] === true;
   const all = isReady ? own : [...own, ...nestedConditionsOf(status)];
@@ -95,15 +95,23 @@ function currentOf(conditions: readonly ParsedCondition[]): readonly ParsedCondi
   return conditions.filter(({ generation = newest }) => generation === newest);
 }
 
+/** Leaves out a False condition if the controller has since appended a True one of the same type. */
+function withoutRepaired(conditions: readonly ParsedCondition[]): readonly ParsedCondition[] {
+  const trueAt = new Map(conditions.filter(({ status }) => status === "True").map(({ type, at = 0 }) => [type, at]));
+  return conditions.filter(({ type, status, at = Infinity }) => status !== "False" || at >= (trueAt.get(type) ?? 0));
+}
+
 /** Fields about an earlier or a wanted state. */
 const NOT_NOW = /^(?:last|previous|desired|target)|history/i;
+/** Only what has happened has conditions, so those of `targetClusters` count. */
+const PAST = /^(?:last|previous|deprecated)|history/i;
 
 /** Returns the conditions of parts at any depth, such as a Gateway's listeners. A status may be too deep for recursion. */
 function nestedConditionsOf(status: Json): readonly ParsedCondition[] {
   const parts = [status];
   for (const part of parts)
     for (const [key, value] of Object.entries(part))
-      if (typeof value === "object" && value !== null && key !== "conditions" && !NOT_NOW.test(key))
+      if (typeof value === "object" && value !== null && key !== "conditions" && !PAST.test(key))
         parts.push(value as Json);
   return currentOf(parts.slice(1).flatMap(conditionsOf));
 }

@@ -49,7 +49,7 @@ function progressIn(json: Json, digest: Digest, parent: Digest["parent"], hasFau
   const isUnderway = digest.work ?? (parent?.uid && !isReady && !isFinished);
   return omitUndefined({
     parent,
-    succeededAt: isFine && isFinished && parent ? successIn(json, digest) : undefined,
+    succeededAt: isFinished && parent ? successIn(json, digest, isFine) : undefined,
     message: isFine && isUnderway ? explanationIn(json) : undefined,
     isReady: isReady || undefined,
     isFinished: isFinished || undefined,

@@ -51,10 +51,11 @@ export class Schedules {
     this.#schedules.set(key, { parent, record, latest: newer(latest), failed: hasFailed ? newer(failed) : failed });
   }
 
-  /** Undefined unless the object is a run with a result. */
+  /** Undefined unless the object is a run with a result. In any other type, no success could end the problem. */
   #hasFailed(run: Digest): boolean | undefined {
-    if (run.fault) return hasEnded(run, this.#waits) || undefined;
-    return this.#runsOnce && run.succeededAt !== undefined ? false : undefined;
+    if (!this.#runsOnce) return undefined;
+    if (run.succeededAt !== undefined) return false;
+    return run.fault && (hasEnded(run, this.#waits) || undefined);
   }
 
   get isEmpty(): boolean {

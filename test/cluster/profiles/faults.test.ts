@@ -17,6 +17,8 @@ const having = (...texts: string[]) => ({ conditions: conditions(...texts) });
 const saying = (text: string, message: string) => ({ conditions: [{ ...conditions(text)[0], message }] });
 
 const at = (type: string, day: number) => ({ type, lastTransitionTime: `2026-01-0${day}T00:00:00Z` });
+const saved = (day: number) => ({ ...at("Saved", day), status: "True" });
+const unsaved = (day: number) => ({ ...at("Saved", day), status: "False", reason: "UploadFailed" });
 
 function digestOf(
   status: unknown,
@@ -68,6 +70,8 @@ describe("a custom object", () => {
     ["ComparisonError", { conditions: [{ type: "ComparisonError" }] }, { conditions: [{ type: "OrphanedResourceWarning" }] }],
     ["Failed", { conditions: [at("Succeeded", 1), at("Failed", 2)] }, { conditions: [at("Failed", 1), at("Succeeded", 2)] }],
     ["Denied", { policy: { webhooks: [{ main: having("Configured=False/Denied") }] } }, { policy: { lastAttempt: having("Configured=False/Denied") } }],
+    ["Denied", { targetClusters: [having("Configured=False/Denied")] }, { deprecated: { v1beta1: having("Configured=False/Denied") } }],
+    ["UploadFailed", { conditions: [...conditions("Ready=True"), saved(1), unsaved(2)] }, { conditions: [...conditions("Ready=True"), unsaved(1), saved(2)] }],
     ["Down", { phase: "Stopped", ...saying("Ready=False/Down", "disk error") }, { phase: "Stopped", ...saying("Ready=False/Down", "stopped by a user") }],
   ])("fails with %s if its status is %j, but not if it is %j", (reason, failing, healthy) => {
     expect(digestOf(failing)).toMatchObject({ fault: { reason } });

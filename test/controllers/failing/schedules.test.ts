@@ -6,7 +6,7 @@ import { defineResource } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { folderOf } from "../../cluster/sources/files.ts";
 import { type Rig, startSidecar } from "../../sidecar/rig.ts";
-import { ago, ahead, maker, reportOf, type Shape } from "../small-dumps.ts";
+import { ago, ahead, condition, maker, reportOf, type Shape } from "../small-dumps.ts";
 
 const API = "backup.example.com/v1";
 const LABELED = { labels: { "example.com/schedule-name": "nightly" } };
@@ -27,6 +27,22 @@ function runs(results: string, { every = 1_440, last = 60, metadata = LABELED } 
     return maker(API, "Backup")(`nightly-${index}`, { created, status, metadata });
   });
 }
+
+/** One run an hour for each status, the oldest first. */
+const runsWith = (...statuses: object[]) =>
+  statuses.map((status, index) =>
+    maker(API, "Backup")(`nightly-${index}`, { created: `${statuses.length - index}h`, status, metadata: LABELED }),
+  );
+const retried = (status: string) => ({
+  conditions: [condition("Succeeded", status, "1h")],
+  attempts: [{ conditions: [condition("Succeeded", "False", "1h", "Failed")] }],
+});
+const withoutMetrics = (phase: string) => ({
+  phase,
+  finishedAt: ago("1h"),
+  conditions: [condition("MetricsError", "True", "1h")],
+});
+const REFUSED = { failureTime: ago("1h"), conditions: [condition("Ready", "False", "1h", "Failed")] };
 
 const schedule = (shape: Shape = {}, name = "nightly") =>
   maker(API, "Schedule", { status: { phase: "Enabled" } })(name, shape);
@@ -56,6 +72,9 @@ describe("repeated runs", () => {
     ["the last one has failed", runs("SF"), runs("FS")],
     ["none has ever succeeded", runs("FF"), runs("F")],
     ["the one after a failure was cancelled", runs("SFC", { every: 600 }), runs("SFS", { every: 600 })],
+    ["their last attempt has failed", runsWith(retried("False"), retried("False")), runsWith(retried("True"), retried("True"))],
+    ["their phase doesn't say that they succeeded", runsWith(withoutMetrics("Failed"), withoutMetrics("Failed")), runsWith(withoutMetrics("Succeeded"), withoutMetrics("Succeeded"))],
+    ["their type can show a success", runsWith({ phase: "Completed" }, REFUSED, REFUSED), runsWith(REFUSED, REFUSED, { conditions: [condition("Ready", "True", "1h")] })],
     ["they have the same owner", runs("SF", { metadata: ownedBy("Plan") }), runs("SF", { metadata: {} })],
     ["their owner is no Job", runs("SF", { metadata: ownedBy("Job") }), runs("SF", { metadata: ownedBy("Job", "batch/v1") })],
     ["their owner is no run", [...runs("SF", { metadata: ownedBy("Schedule") }), schedule()], [...runs("SF", { metadata: ownedBy("Schedule") }), schedule({ status: { phase: "Completed" } })]],
