@@ -1,7 +1,7 @@
 // Two sidecars see the same faults, one with the built-in profiles and one without. Both must notify.
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { describeReal, eventually, pause } from "../../real/harness/index.ts";
-import { timeRepository } from "./flux-kueue/flux.ts";
+import { timeRepository, whenSlowIsReady } from "./flux-kueue/flux.ts";
 import { Observer } from "./flux-kueue/observer.ts";
 import { type Operator, WAIT } from "./flux-kueue/operator.ts";
 import { Stage, stageTools } from "./flux-kueue/stage.ts";
@@ -111,6 +111,8 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
   });
 
   test("the time until Ready agrees with the test's own clock", async () => {
+    await whenSlowIsReady(stage.cluster);
+    await pause(2_000);
     const [secondsBefore, countBefore] = await profiled.timeUntilReady("GitRepository");
     const own = await timeRepository(stage.cluster, stage.gitUrl);
     await pause(2_000);

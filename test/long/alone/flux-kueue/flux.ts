@@ -61,6 +61,15 @@ function kustomization(name: string, spec: object = {}): object {
   };
 }
 
+/** The slow repository needs up to two fetches after `disturb`, and is then measured too. */
+export async function whenSlowIsReady({ raw }: RealCluster): Promise<void> {
+  await eventually(
+    "the slow repository is ready",
+    async () => shows(await raw.get(`${REPOSITORIES}/slow`), "Ready"),
+    WAIT,
+  );
+}
+
 /** Creates a repository, and then points it at the slow server. Returns how many seconds each took until it was ready. */
 export async function timeRepository({ raw }: RealCluster, gitUrl: string): Promise<readonly number[]> {
   const path = `${REPOSITORIES}/timed`;
