@@ -23,7 +23,7 @@ import { type FailingObject, savedObject } from "./failing/failing-object.ts";
 import { judgeObjects, operatorProblems } from "./failing/judge.ts";
 import type { LastSuccess } from "./failing/judge-schedules.ts";
 import type { OverdueObject } from "./failing/overdue.ts";
-import { failingFields, type ListedFailure, listObjects } from "./failing/views.ts";
+import { failingFields, type ListedFailure, listObjects, objectView } from "./failing/views.ts";
 import { type FailingController, judgeControllers, savedController } from "./judge.ts";
 import { LEASES, unreadEvidence } from "./unread.ts";
 import { jobControllerViews } from "./job-controllers.ts";
@@ -103,6 +103,18 @@ export class Controllers {
   /** Returns all controllers but those of Jobs and CronJobs. `findings` are those of objects that blame a controller or a Lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
     return this.#views(this.#buildContext(query, findings));
+  }
+
+  /** Like `views`, but also returns all failing objects. */
+  viewsWithObjects(
+    query: ControllersQuery,
+    findings: readonly Finding[],
+  ): Pick<ControllersReport, "controllers" | "failingObjects"> {
+    const context = this.#buildContext(query, findings);
+    const overdue: (readonly OverdueObject[])[] = [];
+    const controllers = this.#views(context, (waits) => overdue.push(waits));
+    const { failing } = this.#judgeObjects(controllers, overdue.flat(), this.#isWhole(query), context);
+    return { controllers, failingObjects: failing.map((one) => objectView(one, context.now)) };
   }
 
   /** Returns the logs that `views` would use, so that the caller can read them first. */
@@ -195,10 +207,7 @@ export class Controllers {
       ...this.#views(context, (waits) => overdue.push(waits)),
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
-    const hasAllNamespaces =
-      namespaces.length === 0 ||
-      (source.namespaces.length > 0 && source.namespaces.every((name) => namespaces.includes(name)));
-    const isWhole = hasAllNamespaces && selector === undefined;
+    const isWhole = this.#isWhole({ namespaces, selector });
     const partsOf = (view: ControllerView): readonly string[] => this.#partsOf(view, now);
     // A command asks again as it learns more about one moment, so its earlier findings were only drafts.
     const views = source.isOnce
@@ -208,6 +217,14 @@ export class Controllers {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
       ...this.#judgeObjects(views, overdue.flat(), isWhole, context),
     };
+  }
+
+  /** Whether the question covers all objects of the source. */
+  #isWhole({ namespaces = [], selector }: ObjectFilter): boolean {
+    const watched = this.#source.namespaces;
+    const hasAll =
+      namespaces.length === 0 || (watched.length > 0 && watched.every((name) => namespaces.includes(name)));
+    return hasAll && selector === undefined;
   }
 
   /** A type whose conversion webhook fails doesn't hide that finding, because the failing list is its evidence. */

@@ -17,6 +17,7 @@ export {
   type ControllersReport,
   type ControllerView,
   type FailingGroupView,
+  type FailingObjectView,
   groupKeyOf,
   hasProblem,
   needsRepair,

@@ -24,7 +24,7 @@ import {
   UnreadParts,
 } from "../cluster/sources/index.ts";
 import { type Reports, type FeatureOptions, Features } from "./reports.ts";
-import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
+import { type ControllerTransition, ControllerTransitions, type ObjectTransition } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
 
 /** How far the clock moves at a time between lines, unless the caller chooses otherwise. */
@@ -53,7 +53,11 @@ export interface ReplayReport {
   /** What could not be read at some time. */
   readonly unread: readonly Unread[];
   /** `final` is as of the end of the recording, or of `until` if that is earlier. */
-  readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersReport };
+  readonly controllers: {
+    readonly transitions: readonly ControllerTransition[];
+    readonly objectTransitions: readonly ObjectTransition[];
+    readonly final: ControllersReport;
+  };
 }
 
 export interface ReplayResult {
@@ -138,7 +142,11 @@ class JoinedReplays {
     const report = {
       ...last,
       transitions: all.flatMap(({ transitions }) => transitions),
-      controllers: { ...last.controllers, transitions: all.flatMap(({ controllers }) => controllers.transitions) },
+      controllers: {
+        ...last.controllers,
+        transitions: all.flatMap(({ controllers }) => controllers.transitions),
+        objectTransitions: all.flatMap(({ controllers }) => controllers.objectTransitions),
+      },
     };
     return { ...ended, report };
   }
@@ -220,7 +228,11 @@ class Replay {
       final: features.findings({}),
       caches: source.caches.statuses(),
       unread: source.unread().list(),
-      controllers: { transitions: this.#controllers.transitions, final },
+      controllers: {
+        transitions: this.#controllers.transitions,
+        objectTransitions: this.#controllers.objectTransitions,
+        final,
+      },
     };
     const reports: Reports = {
       jobs: (query) => features.jobs(query),

@@ -10,7 +10,6 @@ import {
   type ControllersReport,
   type ControllersOptions,
   type ControllersQuery,
-  type ControllerView,
   type JudgedControllers,
   type ProgramMetrics,
 } from "../controllers/index.ts";
@@ -123,9 +122,9 @@ export class Features implements ReportsWithLogs {
     return this.useControllers().judge(query, this.#findingsOfControllers());
   }
 
-  /** Returns the controllers that are checked by a profile. Those of Jobs and CronJobs are checked by the findings of their objects. */
-  profiledControllers(query: ControllersQuery): readonly ControllerView[] {
-    return this.useControllers().views(query, this.#findingsOfControllers());
+  /** Returns the controllers that are checked by a profile, and their failing objects. Those of Jobs and CronJobs are checked by the findings of their objects. */
+  profiledControllers(query: ControllersQuery): Pick<ControllersReport, "controllers" | "failingObjects"> {
+    return this.useControllers().viewsWithObjects(query, this.#findingsOfControllers());
   }
 
   wantedLogs(query: ControllersQuery): readonly WantedLog[] {

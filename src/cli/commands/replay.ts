@@ -80,13 +80,16 @@ function render({ transitions, final, caches, unread, controllers }: Result, ter
     ...(caches.length > 0 ? [`Caches at the end:\n${renderLag({ caches, delays: [] }, terminal)}`] : []),
   ];
   const failing = renderFailingObjects(controllers.final, 5);
-  if (controllers.transitions.length + failing.length === 0) return parts.join("\n");
   const ofControllers = [
     ...(controllers.transitions.length > 0
       ? [`Controllers:\n${renderControllerChanges(controllers.transitions)}`]
       : []),
+    ...(controllers.objectTransitions.length > 0
+      ? [`Failing objects:\n${renderObjectChanges(controllers.objectTransitions)}`]
+      : []),
     ...(failing.length > 0 ? [`Failing objects at the end:\n${failing.join("\n")}`] : []),
   ];
+  if (ofControllers.length === 0) return parts.join("\n");
   // Without its heading, "No findings." would seem to cover the controllers.
   return `Jobs:\n${[...parts, ...ofControllers].join("\n")}`;
 }
@@ -97,6 +100,13 @@ function renderControllerChanges(transitions: ReplayReport["controllers"]["trans
     return [`${at.slice(0, 19)}Z`, name, change, status, finding?.check ?? "", why];
   });
   return renderTable(["TIME", "CONTROLLER", "CHANGE", "SEVERITY", "CHECK", "WHY"], rows);
+}
+
+function renderObjectChanges(transitions: ReplayReport["controllers"]["objectTransitions"]): string {
+  const rows = transitions.map(({ at, change, object: { namespace, kind, name, state, reason, message } }) => {
+    return [`${at.slice(0, 19)}Z`, namespace, `${kind}/${name}`, change, state, reason, message];
+  });
+  return renderTable(["TIME", "NAMESPACE", "OBJECT", "CHANGE", "SEVERITY", "REASON", "MESSAGE"], rows);
 }
 
 function renderChanges(transitions: ReplayReport["transitions"]): string {

@@ -61,7 +61,7 @@ function flagsOf(
   return { ...omitUndefined({ silencedUntil }), ...(isOperatorProblem && { isOperatorProblem }) };
 }
 
-function objectView(one: ListedFailure, now: number): FailingObjectView {
+export function objectView(one: ListedFailure, now: number): FailingObjectView {
   const { kind, metadata, resource, controller, reason, message, state, sinceMs, lastSeenMs } = one;
   return {
     kind,

@@ -107,6 +107,28 @@ describe("the controllers in a recording", () => {
   });
 
   it.each([
+    [["a"], ["a raised", "a cleared"]],
+    [["a", "b"], []],
+  ])("show when the new objects %j had a problem of their own", async (names, changes) => {
+    await using cluster = await clusterWithWidgets();
+    const { path } = await recorded(cluster, async () => {
+      cluster.objects.create(widgets, { metadata: { name: "old", namespace: "shop" }, spec: {} });
+      reconcile(cluster);
+      await cluster.settle({ advance: 5_000 });
+      for (const name of names) cluster.objects.create(widgets, { metadata: { name, namespace: "shop" }, spec: {} });
+      await cluster.settle({ advance: 240_000 });
+      reconcile(cluster);
+      await cluster.settle({ advance: 30_000 });
+    });
+    const { objectTransitions } = (await replayFile(path, { stepMs: 10_000 })).report.controllers;
+    expect(objectTransitions.map(({ object, change }) => `${object.name} ${change}`)).toEqual(changes);
+    const { out } = await stalewatch("replay", path);
+    const table =
+      /Failing objects:\n.*\n.* shop +Widget\/a +raised +warning +NeverReconciled .*\n.* Widget\/a +cleared /;
+    expect(table.test(out)).toBe(changes.length > 0);
+  });
+
+  it.each([
     [false, "critical"],
     [true, "unknown"],
   ])("are not blamed for reactions that the recorder may have missed (forbidden: %s)", async (isForbidden, status) => {
