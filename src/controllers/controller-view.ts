@@ -37,7 +37,7 @@ interface ViewContext extends QueryContext {
   readonly readyTimes: ReadyTimes;
   readonly keptCauses: KeptCauses;
   /** Receives the waits of each row, for the judge of objects. */
-  readonly onWaits: (waits: readonly OverdueObject[]) => void;
+  readonly overdue: OverdueObject[];
   /** Returns the stopped controller on which an object depends. */
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
 }
@@ -102,7 +102,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     context.keptCauses,
   );
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
-  context.onWaits(overdueObjects(row, examined, problem, context));
+  for (const one of overdueObjects(row, examined, problem, context)) context.overdue.push(one);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);

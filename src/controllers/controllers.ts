@@ -102,7 +102,7 @@ export class Controllers {
 
   /** Returns all controllers but those of Jobs and CronJobs. `findings` are those of objects that blame a controller or a Lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
-    return this.#views(this.#buildContext(query, findings));
+    return this.#views(this.#buildContext(query, findings)).views;
   }
 
   /** Like `views`, but also returns all failing objects. */
@@ -111,10 +111,9 @@ export class Controllers {
     findings: readonly Finding[],
   ): Pick<ControllersReport, "controllers" | "failingObjects"> {
     const context = this.#buildContext(query, findings);
-    const overdue: (readonly OverdueObject[])[] = [];
-    const controllers = this.#views(context, (waits) => overdue.push(waits));
-    const { failing } = this.#judgeObjects(controllers, overdue.flat(), this.#isWhole(query), context);
-    return { controllers, failingObjects: failing.map((one) => objectView(one, context.now)) };
+    const { views, overdue } = this.#views(context);
+    const { failing } = this.#judgeObjects(views, overdue, this.#isWhole(query), context);
+    return { controllers: views, failingObjects: failing.map((one) => objectView(one, context.now)) };
   }
 
   /** Returns the logs that `views` would use, so that the caller can read them first. */
@@ -137,21 +136,14 @@ export class Controllers {
     return this.followed.isQuiet(now) && !mayHaveStopped(items, this.followed.workloads, knownUntil);
   }
 
-  #views(
-    context: QueryContext,
-    onWaits: (waits: readonly OverdueObject[]) => void = () => {},
-  ): readonly ControllerView[] {
+  #views(context: QueryContext): { views: readonly ControllerView[]; overdue: readonly OverdueObject[] } {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
     const unreadable = this.#source.digests.unreadable();
-    const history = {
-      times: this.followed.times,
-      readyTimes: this.followed.readyTimes,
-      keptCauses: this.#keptCauses,
-      onWaits,
-    };
+    const { times, readyTimes } = this.followed;
+    const history = { times, readyTimes, keptCauses: this.#keptCauses, overdue: [] };
     const views = controllerViews(buildRows(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
-    return views;
+    return { views, overdue: history.overdue };
   }
 
   /** Returns the rows, worst first, and the failing objects. Takes the same findings as `views`, and a `limit` of at least 1. Throws `BAD_SELECTOR`. */
@@ -202,9 +194,9 @@ export class Controllers {
     const count = (type: Resource): number | string | undefined => this.#count(type, namespaces);
     const { activity, accounts: delays } = this.delays;
     const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
-    const overdue: (readonly OverdueObject[])[] = [];
+    const { views: profiled, overdue } = this.#views(context);
     const seen = [
-      ...this.#views(context, (waits) => overdue.push(waits)),
+      ...profiled,
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
     const isWhole = this.#isWhole({ namespaces, selector });
@@ -215,7 +207,7 @@ export class Controllers {
       : judgeControllers(seen, { problems: this.#controllerProblems, isWhole, namespaces, partsOf, now });
     return {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
-      ...this.#judgeObjects(views, overdue.flat(), isWhole, context),
+      ...this.#judgeObjects(views, overdue, isWhole, context),
     };
   }
 
