@@ -74,8 +74,8 @@ function isOverdue(
 function judgeOverdue({ objects, wait, severity, isOperatorProblem, describe }: OverdueObject, judge: Judge): void {
   const { object, sinceMs } = wait;
   const known = judge.problems.get(object.metadata.uid);
-  // The object's own reason says more than the wait.
-  if (known?.state === "open" && !known.detail?.isOverdue) return;
+  // The object's own reason says more than the wait, unless it has no message.
+  if (known?.state === "open" && !known.detail?.isOverdue && known.detail?.message) return;
   const own = { ...describeObject(objects, object, object, judge), ...describe(), isOperatorProblem, isOverdue: true };
   const rating = { thresholds: atOnce(severity ?? "warning"), detail: judge.withOwned(own, object) };
   judge.problems.failing(objects.failures.subjectOf(object), sinceMs, judge.now, rating);

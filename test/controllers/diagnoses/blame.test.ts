@@ -236,6 +236,12 @@ describe("a stuck object", () => {
     expect(failingObjects.find(({ name }) => name === "w0")?.message).toBe(OWN + more);
   });
 
+  it("says what it waits for if its failure has no message", async () => {
+    const annotations = { "kopf.zalando.org/create": JSON.stringify({ delayed: ago("3h") }) };
+    const { failingObjects } = await reportOf([...widgets({ metadata: { annotations } }), ...widgetOperator()]);
+    expect(failingObjects).toMatchObject([{ reason: "RunOverdue", state: "warning" }]);
+  });
+
   it("keeps its own reason if it also reports a failure", async () => {
     const status = {
       ...LATE.status,
