@@ -82,6 +82,25 @@ describe("a new pod", () => {
     expect(await seriesOf(await start())).toEqual([]);
   });
 
+  it.each([
+    ["that its TTL has deleted", true],
+    ["that still exists", false],
+  ])("continues the alert about a failed Job %s", async (_, isDeleted) => {
+    const old = await start();
+    const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(cluster.clock.now()) }];
+    const spec = isDeleted ? { ttlSecondsAfterFinished: 100 } : {};
+    cluster.objects.create(resources.jobs, { metadata: { name: "migrate" }, spec, status: { conditions } });
+    await wait(2);
+    if (isDeleted) cluster.objects.delete(resources.jobs, "migrate");
+    await wait(18);
+    const before = await seriesOf(old, "finding_alert_since");
+    expect(before).toHaveLength(1);
+    await stop(old);
+    const pod = await start();
+    await wait(25);
+    expect(await seriesOf(pod, "finding_alert_since")).toEqual(before);
+  });
+
   it("knows a failed hook that was deleted while no sidecar ran", async () => {
     const old = await start();
     const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(cluster.clock.now()) }];
