@@ -145,7 +145,7 @@ export type { LastingFailure } from "./job/input-results.ts";
 export { findChange } from "./job/changes.ts";
 export { SameWork } from "./job/same-work.ts";
 export { RecordOfRuns, type SavedRuns } from "./job/run-record.ts";
-export { type FinishedRun, STOPPED_AFTER_MS, toFinishedRun } from "./job/finished-run.ts";
+export { type FinishedRun, STOPPED_AFTER_MS, toFinishedRun, hashesOf } from "./job/finished-run.ts";
 export { findLaterSuccess, overlapsDespiteForbid } from "./cronjob/later-success.ts";
 export {
   annotatedWorkload,

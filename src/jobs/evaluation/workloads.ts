@@ -15,6 +15,7 @@ import {
   type FinishedRun,
   finishedSince,
   hasFixedName,
+  hashesOf,
   isDeleting,
   isHook,
   isRunOfCronJob,
@@ -69,6 +70,13 @@ export interface WorkloadRecord {
   lastSuccessMs?: number | undefined;
 }
 
+/** There may be one for each of thousands of CronJobs, so it shares the Job's `spec` instead of copying from it. */
+interface ScheduledSuccess extends Pick<DeepReadonly<Job>, "spec"> {
+  readonly job: string;
+  readonly createdMs: number;
+  readonly endMs: number;
+}
+
 /** Returns the Job that has this name now. */
 export type JobFinder = (ref: ObjectRef) => DeepReadonly<Job> | null | undefined;
 
@@ -78,11 +86,12 @@ export class WorkloadRecords {
   readonly #runs: BoundedMap<string, RecordOfRuns> = new BoundedMap(MAX_RECORDS);
   readonly #completed: WeakSet<RecordOfRuns> = new WeakSet();
   /** The last success of each CronJob that has no record. A TTL may delete it before a run fails and is compared with it. */
-  readonly #lastSuccesses: BoundedMap<string, FinishedRun> = new BoundedMap(MAX_RECORDS);
+  readonly #lastSuccesses: BoundedMap<string, ScheduledSuccess> = new BoundedMap(MAX_RECORDS);
   readonly #sameWork: SameWork = new SameWork({
     hasRun: (key) =>
       (this.#runs.peek(key) ?? (this.#hasHiddenKeys ? this.#runs.peek(hiddenKey(key)) : undefined)) !== undefined,
-    hasTrouble: (key) => this.#records.peek(key) !== undefined || Boolean(this.#runs.peek(key)?.failures.length),
+    hasTrouble: (key) => this.#records.peek(key) !== undefined,
+    failuresOf: (key) => this.#runs.peek(key)?.failures ?? [],
     onRenamed: (from, to) => this.runsOf(to).addMissing(this.runsOf(from).recent),
   });
   #hasHiddenKeys = false;
@@ -121,7 +130,7 @@ export class WorkloadRecords {
       this.#runs.delete(hidden.key);
     }
     const lastSuccess = this.#lastSuccesses.peek(key);
-    if (lastSuccess) record.lastSuccess = lastSuccess;
+    if (lastSuccess) record.lastSuccess = toSuccessfulRun(lastSuccess);
     this.#runs.set(key, record);
     return record;
   }
@@ -194,9 +203,9 @@ export class WorkloadRecords {
   #addScheduledSuccess(key: string, job: DeepReadonly<Job>): void {
     this.#runs.get(key)?.add(job);
     const last = this.#lastSuccesses.peek(key);
-    const isKnown = last !== undefined && (last.job === job.metadata.name || last.createdMs > createdMs(job));
-    const run = isKnown ? undefined : toFinishedRun(job);
-    if (run) this.#lastSuccesses.set(key, run);
+    const [startMs, endMs] = [createdMs(job), finishedSince(job)?.sinceMs];
+    if (endMs !== undefined && startMs >= (last?.createdMs ?? 0))
+      this.#lastSuccesses.set(key, { job: job.metadata.name, createdMs: startMs, endMs, spec: job.spec });
   }
 
   #noteSuccess(job: DeepReadonly<Job>): void {
@@ -262,8 +271,19 @@ export class WorkloadRecords {
   #recordOf(job: DeepReadonly<Job>): WorkloadRecord | undefined {
     // In a healthy cluster, no Job needs a key.
     if (this.#records.values().next().done) return undefined;
-    return this.get(this.workloadOf(job).key);
+    const record = this.get(this.workloadOf(job).key);
+    return record?.latest && this.#sameWork.areNeighbors(job, record.latest.job) ? undefined : record;
   }
+}
+
+function toSuccessfulRun({ spec, ...run }: ScheduledSuccess): FinishedRun {
+  return {
+    ...run,
+    hasFailed: false,
+    laterFromMs: run.createdMs + 1,
+    isRemembered: false,
+    template: hashesOf({ spec }),
+  };
 }
 
 /** Returns a key that identifies the same workload, but doesn't name it. */

@@ -3,7 +3,8 @@
 // We don't save when a workload's trouble was last seen, because that changes with every evaluation. On loading, we
 // assume that it has lasted until now.
 import { hasFields, isRecord } from "../../library/base/index.ts";
-import type { RecordOfRuns, SavedRuns } from "../../cluster/objects/index.ts";
+import { joinInputHashes } from "../../library/kube/index.ts";
+import type { FinishedRun, RecordOfRuns, SavedRuns } from "../../cluster/objects/index.ts";
 import type { WorkloadRecord } from "../evaluation/workloads.ts";
 
 const TROUBLE = { job: "string", uid: "string", check: "string", sinceMs: "number" } as const;
@@ -46,7 +47,15 @@ function notAfter<T extends { readonly sinceMs: number }>(now: number, observed:
 export function runsIn(saved: unknown): readonly SavedRuns[] {
   const records = Array.isArray(saved) ? saved.map(withKindsOfInput) : undefined;
   if (!records?.every(isRuns)) throw new Error("it contains an invalid record of runs");
-  return records;
+  return records.map((record) => ({ ...record, failures: record.failures.map(withLikeness) }));
+}
+
+type OlderRun = FinishedRun & Partial<Record<"hookPhases" | "wordInput" | "setupInput", number>>;
+
+/** Older runs have the parts of their `likeness`. Without it, the success of a chart's other Job would make up for the failure. */
+function withLikeness({ hookPhases, wordInput, setupInput, ...run }: OlderRun): FinishedRun {
+  if (wordInput === undefined) return run;
+  return { ...run, likeness: hookPhases ?? joinInputHashes({ command: Math.max(0, wordInput), setup: setupInput }) };
 }
 
 /** Older records have one list of `inputs`, in which a hash of more than 12 bits is that of a run's name. */

@@ -71,7 +71,13 @@ export type { Namespace, Node, PersistentVolumeClaim, Secret, Service, ServiceAc
 export type { CronJob, CronJobSpec, CronJobStatus, ObjectReference } from "./built-in/cronjob.ts";
 export type { Event, EventSeries } from "./built-in/event.ts";
 export { type Job, JOB_NAME_LABEL, type JobSpec, type JobStatus } from "./built-in/job.ts";
-export { isMadeUp, splitInputHash, splitTemplateDigest, type TemplateParts } from "./built-in/job-input.ts";
+export {
+  isMadeUp,
+  joinInputHashes,
+  splitInputHash,
+  splitTemplateDigest,
+  type TemplateParts,
+} from "./built-in/job-input.ts";
 export type { Lease, LeaseSpec } from "./built-in/lease.ts";
 export type { ContainerState, ContainerStatus, Pod, PodContainer, PodSpec, PodStatus } from "./built-in/pod.ts";
 export * from "./built-in/workloads.ts";

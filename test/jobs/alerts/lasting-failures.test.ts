@@ -232,6 +232,22 @@ describe("Jobs whose last word may be random", () => {
     expect(await run({ fails: false, site: "a", init: "roles", metadata: { name: "app-roles", labels } })).toBe(true);
   });
 
+  it.each([
+    ["keep an alert from the state of 0.10.0 if their specs differ", "b", true],
+    ["end an alert from the state of 0.10.0 if their specs are equal", "a", false],
+  ])("%s", async (_, site, alerts) => {
+    await run({ fails: true, site: "a", metadata: { name: "app-users", labels } });
+    await exporter.stop();
+    const file = `${stateDir}/observed-states.json`;
+    const saved = JSON.parse(readFileSync(file, "utf8"), (_key, value) =>
+      value?.likeness ? { ...value, likeness: undefined, subject: undefined, wordInput: value.inputs.input } : value,
+    );
+    writeFileSync(file, JSON.stringify(saved));
+    exporter = startExporter(cluster, [], stateDir);
+    await wait(0.1);
+    expect(await run({ fails: false, site, metadata: { name: "app-roles", labels } })).toBe(alerts);
+  });
+
   const hook = (name: string, phase: string) => ({ name, labels, annotations: { "helm.sh/hook": phase } });
 
   it.each([
@@ -341,6 +357,22 @@ it.each([
   }
   await wait(2);
   expect(/^stalewatch_finding_alert_since.*eviction-loop/m.test(await exporter.scrape())).toBe(alerts);
+});
+
+it.each([
+  ["one label", { target: "checkout" }],
+  [
+    "four long labels",
+    {
+      "scanner.resource.kind": "ReplicaSet",
+      "scanner.resource.name": "checkout-7d9c8b6f5d",
+      "scanner.resource.namespace": "production-shop",
+      "vulnerabilityReport.scanner": "Scanner",
+    },
+  ],
+])("the alert about a Job with %s names the Job and its subject", async (_, labels) => {
+  await run({ fails: true, metadata: { name: "scan-report-5947f76cc4", labels } });
+  expect(await exporter.scrape()).toMatch(/subject="Job default\/scan-report-5947f76cc4 [^"]*=checkout/);
 });
 
 describe("eight subjects of one tool", () => {

@@ -89,6 +89,11 @@ function jobsAt(
     for (const [minute, ok, settings] of jobs) at(minute * MINUTE, () => job({ ...settings, tries: [ok] }));
   };
 }
+
+/** The first Job fails, and the second succeeds. */
+function neighbors(make: (number: number) => Partial<JobSettings>): Story[1] {
+  return jobsAt([5, false, { args: ["work"], ...make(0) }], [20, true, { args: ["work"], ...make(1) }]);
+}
 const HELM = { labels: { "app.kubernetes.io/managed-by": "Helm" } };
 const onNode = (host: string): Partial<JobSettings> => ({
   name: `prepare-${host}`,
@@ -120,7 +125,7 @@ const STORIES: readonly Story[] = [
   ["a subject that keeps its name", scan("checkout", "checkout"), UNTIL_REPAIR],
   ["a new owner for each run", (tools) => retried(tools, () => {
     const name = `nightly-${tools.random.word(5, "bcdfghjklmnpqrstvwxz")}`;
-    return { name: `backup-${name}-0`, owner: tools.owner("backup.example.com", "Backup", name) };
+    return { name: `backup-${name}-0`, owner: tools.owner("backup.example.com", "Backup", name), labels: { "owned-by": `backup_${name}` } };
   }), UNTIL_REPAIR],
   ["a new owner with the attempt in its name", (tools) => retried(tools, (n) => {
     const name = `prod-${n}-${tools.random.word(5, SAFE)}`;
@@ -137,7 +142,15 @@ const STORIES: readonly Story[] = [
     const again = (minute: number, earlier: Run): void => tools.after(minute * MINUTE, () => (tools.remove(earlier), run(earlier.name, true)));
     tools.at(5 * MINUTE, () => again(30, run("part-1", false)));
     tools.at(10 * MINUTE, () => again(80, run("part-2", false)));
-  }, [[8, 100]]],
+  }, [[8, 101]]],
+  ["a tenant that a label numbers", neighbors((number) => ({ generateName: "sync-", labels: { tenant: `4${number}` } })), [[8, END]]],
+  ["a tenant that a label names", neighbors((number) => ({ generateName: "sync-", labels: { tenant: ["acme", "zenith"][number]! } })), [[8, END]]],
+  ["a build that a label numbers", neighbors((number) => ({ generateName: "sync-", labels: { build: `4${number}` } })), [[8, 31]]],
+  ["shards with the same spec", neighbors((number) => ({ name: `shard-${number}` })), [[8, END]]],
+  ["versions with the same command", neighbors((number) => ({ name: `test-py31${number}`, image: `python:3.1${number}` })), [[8, END]]],
+  ["an ID in the command", neighbors((number) => ({ name: `export-${["east", "west"][number]}`, args: [`1234${number}`] })), [[8, END]]],
+  ["an ID in the command of a chart", neighbors((number) => ({ name: `app-${["users", "roles"][number]}`, args: [`1234${number}`], ...HELM })), [[8, END]]],
+  ["two broken shards before a healthy one", jobsAt(...[1, 2, 3].map((n) => [5 * n, n === 3, { name: `shard-${n}`, args: ["work"] }] as const)), [[8, END]]],
 
   ["an old run that fails after the repair", brokenTemplate(6), [[24, 91]]],
   ["broken runs that don't overlap", brokenTemplate(2), [[13, 91]]],

@@ -561,7 +561,7 @@ it("an alert says that an owner's Job has failed, and what has changed, also aft
 });
 
 const runOf = (name: string, outcome: string): Promise<void> =>
-  run(outcome, 60, {}, { name, generateName: "task-", labels: { shard: "12" } });
+  run(outcome, 60, {}, { name, generateName: "task-", labels: { shard: "3fa9c01d" } });
 
 it("an alert keeps its labels and its age if the saved state has another key for its work", async () => {
   const stateDir = folderOf({});
@@ -570,11 +570,11 @@ it("an alert keeps its labels and its age if the saved state has another key for
   const [series] = (await first.get("metrics", "/metrics")).body.match(/^stalewatch_finding_alert_since.*/m) ?? [];
   await first.stop();
   const file = join(stateDir, "observed-states.json");
-  writeFileSync(file, readFileSync(file, "utf8").replaceAll("Job/task-*", "Job/task-*/shard=12"));
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll("Job/task-*", "Job/task-*/shard=3fa9c01d"));
   await using second = await start({ stateDir });
   await runOf("task-b", "fails 1s");
   expect((await second.get("metrics", "/metrics")).body.match(/^stalewatch_finding_alert_since.*/gm)).toEqual([
-    series?.replace('owner_name="task-*"', '$&,work_name="shard=12"'),
+    series?.replace('owner_name="task-*"', '$&,work_name="shard=3fa9c01d"'),
   ]);
   await runOf("task-c", "succeeds 1s");
   expect(await alertsOf(second)).toEqual([]);

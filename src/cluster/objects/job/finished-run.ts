@@ -8,8 +8,9 @@ import {
   type TemplateParts,
 } from "../../../library/kube/index.ts";
 import { hookPhasesOf } from "../causes/hooks.ts";
+import { WORD } from "./generated-names.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob } from "./job.ts";
-import { BOILERPLATE_LABEL, lastingPartOf, workloadOf } from "./workload.ts";
+import { isFromHelm, lastingPartOf, ownLabelsOf, subjectHashOf, workloadOf } from "./workload.ts";
 
 /** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
 export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
@@ -17,10 +18,7 @@ export const MAX_FREQUENT_INTERVAL_MS: number = 31 * 60_000;
 /** After this long without a result, frequent work has stopped. */
 export const STOPPED_AFTER_MS: number = 2 * MAX_FREQUENT_INTERVAL_MS;
 
-/** Letters, and perhaps a short number, as in `redis` or `site12`. Random characters can come out like that too. */
-const WORD = /^[a-z]{3,}\d{0,2}$/;
-
-/** Each label takes time to follow, and few Jobs have more that are numbers or IDs. */
+/** Each label takes time to follow, and few Jobs have more that are hashes or UUIDs. */
 const MAX_LABEL_INPUTS = 4;
 
 /** The labels in which a chart names its release. */
@@ -55,6 +53,8 @@ export interface FinishedRun {
   readonly likeness?: number;
   /** Its name alone would have made it other work. See same-work.ts. */
   readonly hasJoined?: boolean;
+  /** See `subjectHashOf`. */
+  readonly subject?: number | undefined;
   /** Only for a success. */
   readonly template?: TemplateHashes | undefined;
 }
@@ -66,7 +66,7 @@ export interface TemplateHashes extends Omit<TemplateParts, "images"> {
   readonly input: number;
 }
 
-export function hashesOf({ spec }: DeepReadonly<Job>): TemplateHashes | undefined {
+export function hashesOf({ spec }: Pick<DeepReadonly<Job>, "spec">): TemplateHashes | undefined {
   if (spec.templateDigest === undefined) return undefined;
   const parts = splitTemplateDigest(spec.templateDigest);
   return { ...parts, images: parts.images.map((image) => crc32(image)), input: spec.inputHash ?? 0 };
@@ -93,37 +93,45 @@ export function resultOf(job: DeepReadonly<Job>): FinishedRun | undefined {
   };
 }
 
-function inputsOf(job: DeepReadonly<Job>): Pick<FinishedRun, "inputs" | "likeness"> {
+function inputsOf(job: DeepReadonly<Job>): Pick<FinishedRun, "inputs" | "likeness" | "subject"> {
   const { name: shown, pattern, runName } = workloadOf(job);
   if (pattern === undefined) return {};
   const { name, generateName, labels = {} } = job.metadata;
   const parts = splitTemplateDigest(job.spec.templateDigest ?? "");
   const phases = hookPhasesOf(job);
+  const subject = subjectHashOf(job);
   const lastingWords = `${shown}-${pattern}`.split("-");
   const isDoubtful = (word: string): boolean => WORD.test(word) && !lastingWords.includes(word);
   const mayBeWord = !generateName && name.split("-").some(isDoubtful);
   // A hook's input is its version, and a rollback to an earlier one is a repair.
-  if (phases !== undefined)
-    return mayBeWord ? { likeness: crc32([phases, ...RELEASE_LABELS.map((label) => labels[label])].join()) } : {};
+  if (phases !== undefined) {
+    const release = RELEASE_LABELS.map((label) => labels[label]);
+    return { subject, ...(mayBeWord && { likeness: crc32([phases, ...release].join()) }) };
+  }
   const { command, setup } = splitInputHash(job.spec.inputHash);
-  // A single digit is more likely to count attempts.
-  const numbered = Object.entries(pattern.includes("*") ? labels : {})
-    .filter(([label, value]) => value.length > 1 && !BOILERPLATE_LABEL.test(label) && !name.includes(value))
-    .filter(([, value]) => lastingPartOf(value, job) !== value);
+  const withIds = (pattern.includes("*") ? ownLabelsOf(job) : []).filter(
+    ([, value]) => !name.includes(value) && lastingPartOf(value, job) !== value,
+  );
   const inputs = [
     ["input", command],
     ["setupInput", setup],
     ["nameInput", runName && crc32(runName)],
     ["wordsInput", parts.command ^ parts.environment],
     ["nodeInput", parts.node],
-    ...numbered.slice(0, MAX_LABEL_INPUTS).map(([label, value]) => [`label ${crc32(label)}`, crc32(value)] as const),
+    ...withIds.slice(0, MAX_LABEL_INPUTS).map(([label, value]) => [`label ${crc32(label)}`, crc32(value)] as const),
   ] as const;
   return {
+    subject,
     inputs: Object.fromEntries(inputs.flatMap(([kind, hash]) => (hash ? [[kind, hash]] : []))),
-    ...(mayBeWord && {
-      likeness: crc32(parts.images.length > 0 ? lastingSpecOf(parts) : String(job.spec.inputHash ?? name)),
-    }),
+    ...(mayBeWord && { likeness: likenessOf(job, parts) }),
   };
+}
+
+/** A chart renders the same command for each release, so an ID in it names the subject. Other tools may pass the ID of the run. */
+function likenessOf(job: DeepReadonly<Job>, parts: TemplateParts): number {
+  const { inputHash } = job.spec;
+  if (parts.images.length === 0) return inputHash ?? crc32(job.metadata.name);
+  return (isFromHelm(job) ? inputHash : undefined) ?? crc32(lastingSpecOf(parts));
 }
 
 /** Returns a text that's equal for the runs of one work, even after a fix has changed the version of an image or the resources. */
@@ -152,7 +160,9 @@ export function toReplacedRun(job: DeepReadonly<Job>, endMs: number): FinishedRu
 export function isAlike(a: FinishedRun, b: FinishedRun): boolean {
   const isUnsure = ({ likeness, hasJoined }: FinishedRun): boolean => likeness !== undefined || hasJoined === true;
   if (a.job === b.job || !(isUnsure(a) || isUnsure(b))) return true;
-  if (a.likeness !== undefined && b.likeness !== undefined && a.likeness !== b.likeness) return false;
+  const differs = (field: "likeness" | "subject"): boolean =>
+    a[field] !== undefined && b[field] !== undefined && a[field] !== b[field];
+  if (differs("likeness") || differs("subject")) return false;
   if (!a.job || !b.job) return true;
   if (a.isKnownName || b.isKnownName) return false;
   return a.likeness === b.likeness || a.job.length === b.job.length || [a, b].some(({ hasJoined }) => hasJoined);

@@ -13,7 +13,8 @@ export interface NameHints {
   /** An operator chose the name. It's then more likely to contain a node or a volume than a build number. */
   readonly hasOwner?: boolean;
   readonly isFromHelm?: boolean;
-  readonly labels?: Readonly<Record<string, string>>;
+  /** The values of the labels that name a run, an attempt or a version. */
+  readonly runValues?: readonly string[];
 }
 
 export interface NamePatterns {
@@ -34,14 +35,10 @@ const MAX_TIME_ERROR_MS = 38 * 60 * 60_000;
 /** Charts end the name of a Job with the revision of the release, or with a hash. */
 const HELM_SUFFIX = /(?<=-)(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
 
-/** The number after such a word counts runs, and so does a label with it. */
-const RUN = "(?:attempt|build|pipeline|retry|rev|revision|run|try)";
-const RUN_LABEL = new RegExp(`(?:^|[-/._])${RUN}(?:[-_]?(?:id|num|number))?$`, "i");
-
 /** A Git commit, a cut-off hash with its checksum, a version, or the number of a run. None of them names a subject. */
 const VERSION = new RegExp(
   String.raw`(?<=-)(?:(?=[a-f]*\d)(?:[\da-f]{12,}-[\da-f]{5,6}$|(?=\d*[a-f])(?:[\da-f]{7}|[\da-f]{40}))` +
-    String.raw`|v\d+(?:[-.]\d+){1,2}|\d+\.\d+\.\d+|(?<=\b${RUN}-)\d+(?!(?:-[\da-f]{4}){3}))(?=$|-)`,
+    String.raw`|v\d+(?:[-.]\d+){1,2}|\d+\.\d+\.\d+|(?<=\b(?:attempt|build|pipeline|retry|rev|revision|run|try)-)\d+(?!(?:-[\da-f]{4}){3}))(?=$|-)`,
   "g",
 );
 
@@ -52,18 +49,21 @@ const VOLUME = /pvc-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
 /** A hash, letters and digits that take turns, or the characters that Kubernetes generates. */
 const RANDOM = /^(?!\d+$)(?:(?=.*\d)[\da-f]{6,}|(?=.*[a-z]\d)(?=.*\d[a-z])[a-z\d]{8,}|[b-df-hj-np-tv-xz24-9]{5})$/;
 
+/** Letters, and perhaps a short number, as in `redis` or `site12`. Random characters can come out like that too. */
+export const WORD: RegExp = /^[a-z]{3,}\d{0,2}$/;
+
 /** Returns the name with `*` for each generated part. A name without any is returned as it is. */
 export function findPatterns(name: string, hints: NameHints): NamePatterns {
   const proven = replaceProvenParts(name, hints);
   // Today's date names a run, while an earlier one, as in `backfill-20250914`, names the data.
-  const undated = replaceDates(proven, DATE, hints).replaceAll(VERSION, "*");
-  const runs = Object.entries(hints.labels ?? {}).flatMap(([key, value]) => (RUN_LABEL.test(key) ? value : []));
+  const undated = replaceDates(proven, DATE, hints);
   // A single digit may equal an attempt's number by chance, as in the first try of `shard-1`.
-  const rest = undated.replaceAll(/(?<=-)(?=\w*\d)\w{2,}/g, (word) => (runs.includes(word) ? "*" : word));
-  // Helm's `randAlphaNum 5`, and the eight characters of a tool that labels each run, may be all letters.
-  const suffixLength = hints.isFromHelm ? 5 : runs.length > 0 ? 8 : 0;
+  const rest = (hints.runValues ?? [])
+    .filter((value) => value.length > 1 && /\d/.test(value))
+    .reduce((text, value) => `${text}-`.replace(`-${value}-`, "-*-").slice(0, -1), undated)
+    .replaceAll(VERSION, "*");
   // One generated part is enough to make a name unique, so with a proven one, other random words are more likely to name the subject.
-  const guessed = replaceRandomWord(rest, hints, suffixLength, rest === name);
+  const guessed = replaceRandomWord(rest, hints, rest === name);
   return { proven, guessed: guessed.replaceAll(/\*(?:[-.]\*)+/g, "*") };
 }
 
@@ -94,12 +94,8 @@ function isNear(ms: number, { createdMs }: NameHints): boolean {
 }
 
 /** Replaces the last word if it looks random. With `isAnywhere`, it goes on to the words before it. */
-function replaceRandomWord(
-  pattern: string,
-  { hasOwner }: NameHints,
-  suffixLength: number,
-  isAnywhere: boolean,
-): string {
+function replaceRandomWord(pattern: string, hints: NameHints, isAnywhere: boolean): string {
+  const { hasOwner } = hints;
   const uuid = UUID.exec(pattern);
   if (uuid && (isAnywhere || pattern.endsWith(uuid[0]))) return pattern.replace(UUID, "*");
   const words = pattern.split("-");
@@ -113,7 +109,13 @@ function replaceRandomWord(
     // Short or padded numbers count shards, and addresses and dates are numbers too.
     const serial = hasOwner ? /(?<!(?:^|-)\d+)-[1-9]\d{4,}$/ : /(?<!(?:^|-)\d+)-[1-9]\d{2,}$/;
     const isSerial = serial.test(pattern) && !/^(?:19|20)\d\d(?:[01]\d(?:[0-3]\d)?)?$/.test(word);
-    return isSerial || (word.length === suffixLength && /^(?!\d+$)[a-z\d]+$/.test(word));
+    return isSerial || isExpectedSuffix(word, hints);
   });
   return found === -1 ? pattern : words.with(found, "*").join("-");
+}
+
+/** Helm's `randAlphaNum 5`, and the eight characters of a tool that labels each run, may be all letters. */
+function isExpectedSuffix(word: string, { isFromHelm, runValues = [] }: NameHints): boolean {
+  if (!/^(?!\d+$)[a-z\d]{5,}$/.test(word)) return false;
+  return isFromHelm ? word.length === 5 : runValues.length > 0 && (word.length === 8 || !WORD.test(word));
 }

@@ -4,6 +4,7 @@
 // it has been failing for a quarter of an hour, so a 30-minute threshold would never be reached. A failure's age, the
 // number of failures and the last success therefore come from this record. A command that reads the cluster only once
 // builds the same record from the Jobs that still exist.
+import { isDeepStrictEqual } from "node:util";
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { countFailures, type FailureShare, NO_RUNS, withRuns } from "./failure-share.ts";
@@ -20,6 +21,9 @@ const MAX_FAILURES = 101;
 
 /** How many retry delays we keep. Failures are rare, so these are kept separately and outlive the recent runs. */
 const MAX_RETRIES = 5;
+
+/** Two neighbors may both be broken. This many in a row are more likely to be attempts at the same work. */
+const MIN_ATTEMPTS = 3;
 
 /** Failed runs in a row. Jobs that ran concurrently count as one run. */
 export interface RecordedStreak {
@@ -130,8 +134,19 @@ export class RecordOfRuns implements SavedRuns {
     const isKnownName = !run.hasFailed && this.recent.some((other) => other.job === run.job);
     const { key, provenKey } = workloadOf(job);
     const hasJoined = key !== this.key && provenKey !== this.key;
-    const marked = { ...run, ...(isKnownName && { isKnownName }), ...(hasJoined && { hasJoined }) };
+    // Most runs have the same template, and share one copy.
+    const usual = this.lastSuccess?.template;
+    const template = isDeepStrictEqual(run.template, usual) ? usual : run.template;
+    const marked = { ...run, template, ...(isKnownName && { isKnownName }), ...(hasJoined && { hasJoined }) };
+    if (this.#endsAttempts(run)) this.failures = this.failures.map((other) => ({ ...other, subject: run.subject }));
     this.#addRun(marked, run.hasFailed && mayHideFixedName(job));
+  }
+
+  /** Whether this success follows nothing but failures, and what we took for their subject was new each time. */
+  #endsAttempts(run: FinishedRun): boolean {
+    const { recent } = this;
+    if (run.hasFailed || recent.length < MIN_ATTEMPTS || !recent.every(({ hasFailed }) => hasFailed)) return false;
+    return new Set([...recent, run].map(({ subject }) => subject)).size > recent.length;
   }
 
   /** Call this once for an unfinished Job that its CronJob has replaced. */

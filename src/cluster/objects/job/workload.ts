@@ -6,6 +6,7 @@
 // from run to run, same-work.ts finds out by comparing the Jobs.
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { crc32 } from "node:zlib";
 import { BoundedMap, compareText, oneLine } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../library/kube/index.ts";
 import { type RawFinding, shortened } from "../../findings/index.ts";
@@ -31,11 +32,15 @@ export interface JobWorkload {
   readonly labels?: readonly string[];
 }
 
+/** Labels that name a run, an attempt or a version. Only its name tells `build=42` from `tenant=42`. */
+const PER_RUN_LABEL =
+  /(?:^|[-/._])(?:uid|job[-_]?(?:name|id|uuid)|(?:pipeline|request|trace|workflow)[-_]?(?:id|uuid)|(?:attempt|build|chart|checksum|commit|digest|execution|generation|hash|retry|revision|run|sha|tag|timestamp|try|version)(?:[-_]?(?:count|date|id|name|num|number|uuid))?)$/i;
+
 /** Such as Prefect's `flow-run-name`. */
 const RUN_NAME_LABEL = /run[-_]name$/;
 
 /** Labels that are the same for all Jobs of a tool, or that Kubernetes gives every Job. They would only clutter the name of the work. */
-export const BOILERPLATE_LABEL: RegExp = /(?:^|\/)(?:managed-by|heritage|controller-uid|job-name)$/;
+const BOILERPLATE_LABEL = /(?:^|\/)(?:managed-by|heritage|controller-uid|job-name)$/;
 
 /** Keeps the name of the work readable in a notification. */
 const MAX_WORK_LENGTH = 100;
@@ -95,6 +100,10 @@ function fixedWorkload(namespace: string, kind: string, name: string): JobWorklo
   return { key, provenKey: key, name };
 }
 
+export function isFromHelm(job: DeepReadonly<Job>): boolean {
+  return !controllerOf(job) && job.metadata.labels?.["app.kubernetes.io/managed-by"] === "Helm";
+}
+
 function identify(job: DeepReadonly<Job>): JobWorkload {
   const { namespace = "", name, generateName, labels = {} } = job.metadata;
   const owner = controllerOf(job);
@@ -102,8 +111,10 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
     createdMs: createdMs(job),
     generateName,
     hasOwner: owner !== undefined,
-    isFromHelm: !owner && labels["app.kubernetes.io/managed-by"] === "Helm",
-    labels,
+    isFromHelm: isFromHelm(job),
+    runValues: Object.entries(labels).flatMap(([key, value]) =>
+      PER_RUN_LABEL.test(key) && !BOILERPLATE_LABEL.test(key) ? value : [],
+    ),
   };
   if (owner) return identifyOwned(job, owner, hints);
   const { proven, ...patterns } = findPatterns(name, hints);
@@ -147,19 +158,19 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
 
 /**
  * Returns the labels that tell this work from others with the same pattern, as `name=value`. A fixed name needs none, because two Jobs
- * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out. So are numbers, versions
- * and IDs, which may be new in each run: see input-results.ts.
+ * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out. So are versions,
+ * hashes and UUIDs, which may be new in each run: see input-results.ts.
  */
-export function selectLastingLabels(job: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
+function selectLastingLabels(job: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
   if (!pattern.includes("*")) return [];
   const fixedWords = new Set(pattern.split(/[-.]/));
   // Shorter words turn up in other values by chance.
   const generated = new Set(
     job.metadata.name.split(/[-.]/).filter((word) => word.length >= 3 && !fixedWords.has(word)),
   );
-  return Object.entries(job.metadata.labels ?? {})
+  return ownLabelsOf(job)
     .flatMap(([key, value]) => {
-      if (BOILERPLATE_LABEL.test(key) || value === shownName || `${value}-*` === shownName) return [];
+      if (value === shownName || `${value}-*` === shownName) return [];
       if (value.split(/[-._]/).some((word) => generated.has(word))) return [];
       const lasting = lastingPartOf(value, job);
       return lasting === "*" ? [] : `${key.slice(key.indexOf("/") + 1)}=${lasting}`;
@@ -167,16 +178,36 @@ export function selectLastingLabels(job: DeepReadonly<Job>, pattern: string, sho
     .toSorted(compareText);
 }
 
+/** Returns the labels that may say what a Job works on. */
+export function ownLabelsOf({ metadata: { labels = {} } }: DeepReadonly<Job>): readonly [key: string, value: string][] {
+  return Object.entries(labels).filter(([key]) => !PER_RUN_LABEL.test(key) && !BOILERPLATE_LABEL.test(key));
+}
+
 /** Returns a label's value with `*` for its first generated part and all that follows, such as `checkout-*`. */
 export function lastingPartOf(value: string, job: DeepReadonly<Job>): string {
-  if (/^v?\d/.test(value)) return "*";
   if (!/\d/.test(value)) return value;
-  const name = `x-${value
-    .toLowerCase()
-    .replaceAll("_", "-")
-    .replace(/(?<=-)v?\d+\.\d.*/, "*")}`;
-  const star = findPatterns(name, { createdMs: createdMs(job), hasOwner: value.length < 32 }).guessed.indexOf("*");
+  const name = `x-${value.toLowerCase().replaceAll("_", "-")}`.replace(/(?<=-)(?:v\d+$|v?\d+\.\d.*)/, "*");
+  const { proven, guessed } = findPatterns(name, { createdMs: createdMs(job), hasOwner: value.length < 32 });
+  // A number may be a customer's, however long it is.
+  const star = (/^[-a-z]+\d+$/.test(name) ? proven : guessed).indexOf("*");
   return star === -1 ? value : `${value.slice(0, star - 2)}*`;
+}
+
+/** Like the workload's `labels`, but also for a name that looks fixed. */
+export function lastingLabelsOf(job: DeepReadonly<Job>): readonly string[] {
+  const { key, name, labels = [] } = workloadOf(job);
+  if (key.includes("*")) return labels;
+  return selectLastingLabels(job, `${job.metadata.name}-*`, controllerOf(job)?.name ?? name);
+}
+
+/**
+ * Returns a hash of what is more likely to name a subject than a run: the labels, and the numbered words of the names, as in `shard-1`
+ * or `db2`. It leaves out an end that may be random, or that counts the retries of a generated name.
+ */
+export function subjectHashOf(job: DeepReadonly<Job>): number {
+  const { name, pattern = "" } = workloadOf(job);
+  const words = [name, pattern].flatMap((text) => text.replace(/-(?:[a-z\d]{4,}|\*-\d\d?)$/, "").split("-"));
+  return crc32(String([...words.filter((word) => /^(?:[a-z]{2,})?\d{1,3}$/.test(word)), ...lastingLabelsOf(job)]));
 }
 
 function joinKey(owner: string, parts: readonly string[]): string {

@@ -92,6 +92,10 @@ export function splitInputHash(both: number = 0): InputHashes {
   return { command: both % HASHES || undefined, setup: Math.floor(both / HASHES) || undefined };
 }
 
+export function joinInputHashes({ command = 0, setup = 0 }: InputHashes): number {
+  return command + HASHES * setup;
+}
+
 /** A pod template's images, and a hash of each other part, which is 0 if the part is empty. All include the init containers. */
 export interface TemplateParts {
   readonly images: readonly string[];
@@ -166,7 +170,7 @@ function summarizeSpec(spec: Json): TemplateSummary {
   ];
   const hashes = parts.map((part) => (part.length === 0 ? 0 : zlib.crc32(String(part)) % HASHES || 1));
   return {
-    input: shortHash(command) + HASHES * shortHash(textsOf(setupShape, spec)) || undefined,
+    input: joinInputHashes({ command: shortHash(command), setup: shortHash(textsOf(setupShape, spec)) }) || undefined,
     digest: images.length > 0 ? [...hashes, ...images].join(" ") : undefined,
   };
 }

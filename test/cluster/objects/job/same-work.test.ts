@@ -27,6 +27,7 @@ function worksOf(jobs: readonly Job[], troubled = "", known = ""): string[] {
   const sameWork = new SameWork({
     hasTrouble: (key) => key === `shop/${troubled}`,
     hasRun: (key) => key === `shop/${known}`,
+    failuresOf: () => [],
     onRenamed() {},
   });
   return jobs.map((job) => sameWork.workloadOf(job).key.replace("shop/", ""));
@@ -42,7 +43,6 @@ describe("a Job with a new name", () => {
     ["a random end, and a new version", jobOf("sync-x7k2"), jobOf("sync-b4n9", { image: "app:v2" }), "Job/sync-*"],
     ["letters, and another date", jobOf("sync-gonezoqy", { args: ["2026-01-02"] }), jobOf("sync-ht48dzd7", { args: ["2026-01-03"] }), "Job/sync-*"],
     ["letters, with a label", jobOf("sync-ht48dzd7", { labels: { app: "etl" } }), jobOf("sync-gonezoqy", { labels: { app: "etl" } }), "Job/sync-*/app=etl"],
-    ["a counter", jobOf("sync-41"), jobOf("sync-42"), "Job/sync-*"],
     ["a time without a dash", jobOf("sync202601020304"), jobOf("sync202601020404"), "Job/sync*"],
     ["an owner with a random end", jobOf("daily-kqeua", { owner: "daily-kqeua" }), jobOf("daily-zoilw", { owner: "daily-zoilw" }), "Plan/daily-*"],
   ])("continues the work of one that only differs in %s", (_, first, second, expected) => {
@@ -51,6 +51,9 @@ describe("a Job with a new name", () => {
 
   // prettier-ignore
   it.each<[string, Job, Job]>([
+    ["a short number", jobOf("shard-1"), jobOf("shard-2")],
+    ["a numbered word", jobOf("sync-db1-x7k2p"), jobOf("sync-es2-b4n9q")],
+    ["one label", jobOf("sync-x7k2p", { labels: { tenant: "42" } }), jobOf("sync-b4n9q", { labels: { tenant: "43" } })],
     ["its arguments", jobOf("sync-1", { args: ["1"] }), jobOf("sync-2", { args: ["2"] })],
     ["an ID in its arguments", jobOf("sync-1", { args: ["1000"] }), jobOf("sync-2", { args: ["2000"] })],
     ["an ID before its generated part", jobOf("sync-1001-x7k2p"), jobOf("sync-1002-b4n9q")],
@@ -70,6 +73,11 @@ describe("a Job with a new name", () => {
     const jobs = ["sync-x7k2", "sync-b4n9", "sync-b4n9"].map((name) => jobOf(name));
     expect(new Set(worksOf(jobs, "Job/sync-x7k2"))).toEqual(new Set(["Job/sync-x7k2"]));
   });
+});
+
+it("a neighbor joins an open problem, but leaves it for its next run unless it has failed", () => {
+  const jobs = ["shard-1", "shard-2", "shard-2"].map((name) => jobOf(name));
+  expect(worksOf(jobs, "Job/shard-1")).toEqual(["Job/shard-1", "Job/shard-1", "Job/shard-2"]);
 });
 
 it.each(["sync-1", "sync-east"])("%s is work of its own once it comes back", (name) => {
