@@ -128,6 +128,11 @@ export type Renewed = "missed_changes" | "quiet" | "kept" | "ended";
 /** What a new watch does first. Bookmarks don't count. `silence` comes after its headers, and `no_response` instead of them. */
 export type FirstSign = "change" | "end" | "expired" | "failure" | "silence" | "no_response";
 
+/** Whether the API server has said what follows the version that the watch started from. */
+export function isConclusive(sign: FirstSign): boolean {
+  return sign === "change" || sign === "end" || sign === "expired";
+}
+
 /** `isExpired` means that no new watch can start at this version, as is usual for Events after a few minutes. */
 export function afterQuiet({ hasSkipped }: Progress, isExpired: boolean): Renewing | Renewed {
   // A new watch would meet the damaged event again, and the list that repairs it is waiting for this watch to end.

@@ -16,6 +16,7 @@ import {
   afterQuiet,
   afterRest,
   type FirstSign,
+  isConclusive,
   type Progress,
   type Renewed,
   type Renewing,
@@ -78,6 +79,12 @@ interface Watch<T extends KubeObject> {
   request: WatchRequest<T> | undefined;
   readonly progress: Progress;
   readonly onReplaced: (request: WatchRequest<T>) => void;
+}
+
+/** A new watch, and what it did first. */
+interface NewWatch<T extends KubeObject> {
+  readonly request: WatchRequest<T>;
+  readonly sign: FirstSign;
 }
 
 /** A state of a renewal, and the new watch that has led to it. */
@@ -320,11 +327,33 @@ export class WatchRenewals<T extends KubeObject> {
       const { request, sign } = await this.#try(options, SETTLE_MS, signal);
       return { state: afterNewWatch(state, sign, this.#facts), request };
     }
-    const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
-    const { request, sign } = await this.#try({ resourceVersion, ...TRIAL }, limitMs, signal);
+    const { request, sign } = await this.#trial({ resourceVersion, ...TRIAL }, signal);
     if (sign !== "change") request.close();
     if (!signal.aborted) this.#noteTrial(sign);
     return { state: afterNewWatch(state, sign, this.#facts), request };
+  }
+
+  /**
+   * A trial that's overdue may only be late, so it keeps its whole limit. But it may also have frozen along with the old
+   * watch, so a spare one starts beside it after each trial delay. A spare only counts if it proves something.
+   */
+  async #trial(options: WatchOptions, signal: AbortSignal): Promise<NewWatch<T>> {
+    const decided = Promise.withResolvers<NewWatch<T> & { own: AbortController }>();
+    const trials: AbortController[] = [];
+    const open = async (limitMs: number): Promise<void> => {
+      const own = new AbortController();
+      const isSpare = trials.push(own) > 1;
+      const tried = await this.#try(options, limitMs, AbortSignal.any([signal, own.signal]));
+      if (isSpare && !isConclusive(tried.sign)) own.abort();
+      else decided.resolve({ ...tried, own });
+    };
+    void open(this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS);
+    const { ms } = this.#trialDelay;
+    const spares = new IdleTimer(this.#cache.env.clock, ms, () => void open(ms));
+    const winner = await decided.promise;
+    spares.stop();
+    for (const trial of trials) if (trial !== winner.own) trial.abort();
+    return winner;
   }
 
   get #facts(): WatchFacts {
@@ -363,11 +392,7 @@ export class WatchRenewals<T extends KubeObject> {
   }
 
   /** Opens a watch, which the signal closes, and follows it up to its first sign. */
-  async #try(
-    options: WatchOptions,
-    limitMs: number,
-    signal: AbortSignal,
-  ): Promise<{ request: WatchRequest<T>; sign: FirstSign }> {
+  async #try(options: WatchOptions, limitMs: number, signal: AbortSignal): Promise<NewWatch<T>> {
     const { client, resource, scope, env } = this.#cache;
     const abort = new AbortController();
     let isOpen = false;
