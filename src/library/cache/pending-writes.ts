@@ -115,7 +115,7 @@ export class PendingWrites<T extends KubeObject> {
       case "evicted":
         return this.#add(write, write.shownUid ? deletionOf(write.shownUid, "terminating") : neverShown());
       case "bound":
-        return this.#add(write, write.shownUid ? { ...NO_ARRIVAL, isShownBy: isBound } : neverShown());
+        return this.#add(write, write.shownUid ? bindingOf(write.shownUid) : neverShown());
       case "collection":
         return outcome.deleted.flatMap((metadata) => this.#deletedInCollection(write, metadata));
       default:
@@ -134,10 +134,12 @@ export class PendingWrites<T extends KubeObject> {
   readBack(write: OwnWrite, list: OwnWrite, found: ReadObject<T> | undefined, version: string): void {
     const { key = "" } = write;
     if (!this.results.read(list, key, found, version) || write.state !== "answered") return;
+    // If the list lacks a scaled object that the cache never had, the selectors exclude it, and no event will come.
+    const before = write.arrival.isCertain || write.arrival.isShownBy ? write.arrival : NO_ARRIVAL;
     // Unlike the response, the list tells exactly which event the cache is missing.
     write.arrival = found
       ? { version: found.object.metadata.resourceVersion, isCertain: true }
-      : { ...write.arrival, isShownBy: (cached) => !cached || isAfter(cached.metadata.resourceVersion, version) };
+      : { ...before, isShownBy: (cached) => !cached || isAfter(cached.metadata.resourceVersion, version) };
     this.#setState(write, "shown");
   }
 
@@ -287,6 +289,11 @@ export class PendingWrites<T extends KubeObject> {
     const rows = this.#byHolder.get(id);
     if (rows?.delete(write) && rows.size === 0) this.#byHolder.delete(id);
   }
+}
+
+/** A scheduler's cache often has only the pods without a node, so a binding may also take the pod out of it. */
+function bindingOf(uid: string): WriteArrival {
+  return { ...NO_ARRIVAL, isShownBy: (cached) => cached?.metadata.uid !== uid || isBound(cached) };
 }
 
 /** For a write to an object that reads don't show yet, if the response has neither its UID nor a version. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { OwnWrite } from "../../../src/library/cache/index.ts";
 import { resources, type Scope, subresourceOf } from "../../../src/library/kube/index.ts";
 import { startWriting } from "./writing-scene.ts";
 
@@ -131,11 +132,21 @@ it.each([
   [FROZEN, [expect.any(String)]],
 ])("a read shows a binding if the watch is %i ms late", async (delayMs, lists) => {
   await using scene = await startWithPods(1, delayMs);
-  const { pendingWrites } = scene.cache;
-  const sent = pendingWrites.send("", "shop/p0");
-  scene.cluster.objects.patch(pods, ref("p0"), { spec: { nodeName: "node" } });
-  const rows = pendingWrites.answer(sent, { type: "bound" }, []);
-  pendingWrites.finish(sent);
+  const rows = bind(scene);
   await scene.time(() => scene.cache.readBack(rows));
   expect([scene.reads.get(ref("p0"))?.spec.nodeName, scene.lists]).toEqual(["node", lists]);
 });
+
+it("a binding needs no list if it takes the pod out of a healthy cache", async () => {
+  await using scene = await startWithPods(1, 10, { fieldSelector: "spec.nodeName=" });
+  const rows = bind(scene);
+  expect([await scene.time(() => scene.cache.readBack(rows)), scene.lists]).toEqual([{ ms: 10, names: [] }, []]);
+});
+
+function bind({ cache: { pendingWrites }, cluster }: Awaited<ReturnType<typeof startWithPods>>): readonly OwnWrite[] {
+  const sent = pendingWrites.send("", "shop/p0");
+  cluster.objects.patch(pods, ref("p0"), { spec: { nodeName: "node" } });
+  const rows = pendingWrites.answer(sent, { type: "bound" }, []);
+  pendingWrites.finish(sent);
+  return rows;
+}

@@ -1,11 +1,11 @@
 import { describe, expect, it, test } from "vitest";
 import { Controller, defineWatch, removeFinalizer } from "../../../../src/library/controller/index.ts";
-import { resources } from "../../../../src/library/kube/index.ts";
+import { resources, subresourceOf } from "../../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "../objects.ts";
 import { Rig } from "../rig.ts";
 import { trials } from "../../../trials.ts";
 
-const { configMaps, jobs, namespaces, pods } = resources;
+const { configMaps, deployments, jobs, namespaces, pods } = resources;
 const OWNERS = trials({ quick: 100, full: 1_000 });
 const stale = { controller: "runner", group: "batch", resource: "jobs" };
 
@@ -196,6 +196,32 @@ test.each([
   await rig.settle();
   rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { touched: "yes" } } });
   await rig.settle();
+  expect(rig.status.waitingForCache).toBe(waiting);
+});
+
+test.each([
+  ["does not wait for the scale of an object that its selector excludes", "app=other", 0],
+  ["waits for that of one that it includes", "app=web", 1],
+])("with waitForCache, a controller %s", async (_what, labelSelector, waiting) => {
+  await using rig = await Rig.make();
+  const [web, labels] = [{ namespace: "shop", name: "web" }, { app: "web" }];
+  const template = { metadata: { labels }, spec: { containers: [{ name: "a", image: "a" }] } };
+  const spec = { replicas: 1, selector: { matchLabels: labels }, template };
+  rig.cluster.objects.create(deployments, { metadata: { ...web, labels }, spec });
+  const controller = new Controller<Run>("runner", {
+    for: runs,
+    waitForCache: true,
+    watches: [defineWatch({ resource: deployments, scope: { labelSelector } }, () => [])],
+    async reconcile({ write }) {
+      await write.patch(subresourceOf(deployments, "scale"), web, { type: "merge", body: { spec: { replicas: 3 } } });
+    },
+  });
+  await rig.run(controller);
+  rig.cluster.faults.delay(deployments, 5_000);
+  rig.createRun("export");
+  await rig.settle(1_000);
+  controller.enqueue({ namespace: "shop", name: "export" });
+  await rig.settle(1_000);
   expect(rig.status.waitingForCache).toBe(waiting);
 });
 
