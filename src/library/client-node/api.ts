@@ -37,7 +37,7 @@ export interface ClientNodeInformer<T> {
   // oxlint-disable-next-line typescript/no-explicit-any -- See `on`.
   off(verb: "error" | "connect", callback: (error?: any) => void): void;
   /**
-   * Resolves once the handlers have received the first list, or a request has failed. Does nothing if the informer is already running.
+   * Resolves once the handlers have received the first list, or a request has failed. If the informer is already running, it only waits for the retry after an error.
    * Rejects with `BAD_ARGUMENTS` if the path and the list function are about different types, or with a `KUBECONFIG_` error.
    */
   start(): Promise<void>;

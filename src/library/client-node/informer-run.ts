@@ -74,12 +74,14 @@ export class InformerRun {
   readonly #created: PromiseWithResolvers<Informer> = Promise.withResolvers();
   readonly #stopped: AbortController = new AbortController();
   readonly #failed: AbortController = new AbortController();
-  /** Set while a caller waits for the first list. */
+  /** Set while a caller waits for the first list, or for the retry after an error. */
   #attempt: PromiseWithResolvers<void> | undefined;
   /** Cleared once the handlers have received the first list. */
   #previous: Informer | undefined;
   #cache: Informer | undefined;
   #hasSynced = false;
+  /** The last attempt has ended with an error that the application has heard of. */
+  #isFailing = false;
   #connection: "connecting" | "open" | "interrupted" = "interrupted";
 
   constructor(options: InformerRunOptions) {
@@ -94,9 +96,14 @@ export class InformerRun {
     return this.#failed.signal;
   }
 
-  /** Resolves once the handlers have the first list, a request has failed, or the run has ended. Rejects with the reason of `failed`, and see `rejectsFailedStart`. */
+  /**
+   * Resolves once the handlers have the first list, a request has failed, or the run has ended. After an error, it waits
+   * for the retry, because programs take a `start` without another error for the end of an outage. Rejects with the
+   * reason of `failed`, and see `rejectsFailedStart`.
+   */
   whenAttempted(): Promise<void> {
-    return this.#hasSynced ? Promise.resolve() : (this.#attempt ??= Promise.withResolvers()).promise;
+    if (this.#hasSynced && !this.#isFailing) return Promise.resolve();
+    return (this.#attempt ??= Promise.withResolvers()).promise;
   }
 
   stop(): void {
@@ -207,6 +214,7 @@ export class InformerRun {
       if (!cache.lister.get(old.metadata)) emit("delete", originalOf(old));
     this.#previous = undefined;
     this.#hasSynced = true;
+    this.#isFailing = false;
     this.#endAttempt();
   }
 
@@ -220,17 +228,22 @@ export class InformerRun {
   #opened(): void {
     this.#connecting();
     this.#connection = "open";
+    this.#isFailing = false;
+    if (this.#hasSynced) this.#endAttempt();
   }
 
   /** An open watch that breaks is no error, because we resume it. If that fails, the next request reports why. */
   #interrupted(thrown: unknown): void {
-    const wasOpen = this.#connection === "open";
+    const isRoutine = thrown === undefined || isExpired(thrown) || isVersionTooLarge(thrown);
+    const hasFailed = !isRoutine && this.#connection !== "open";
+    // client-node has a `connect` event for each attempt, and programs take a long gap between them for a frozen watch.
+    if (hasFailed) this.#connecting();
     this.#connection = "interrupted";
-    if (thrown === undefined || wasOpen || isExpired(thrown) || isVersionTooLarge(thrown)) return;
-    const rejected = this.#options.rejectsFailedStart ? this.#attempt : undefined;
+    this.#isFailing = hasFailed && isReported(thrown);
+    const rejected = hasFailed && !this.#hasSynced && this.#options.rejectsFailedStart ? this.#attempt : undefined;
     rejected?.reject(applicationError(thrown));
-    this.#endAttempt();
-    if (!rejected && isReported(thrown)) this.#options.emit("error", applicationError(thrown));
+    if (hasFailed || this.#hasSynced) this.#endAttempt();
+    if (this.#isFailing && !rejected) this.#options.emit("error", applicationError(thrown));
   }
 
   #endAttempt(): void {

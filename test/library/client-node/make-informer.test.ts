@@ -37,7 +37,7 @@ function program(list: ListFunction<V1Job> = listJobs, path = JOBS) {
   const note = (message: string, fields?: LogFields): void =>
     void state.logged.push(`${message} ${JSON.stringify(fields)}`);
   const registry = new Registry();
-  const env = { clock: cluster.clock, log: { ...noopLog, warn: note, error: note } };
+  const env = { clock: cluster.clock, random: () => 0.5, log: { ...noopLog, warn: note, error: note } };
   const myList: ListFunction<V1Job> = () => ((state.lists += 1), list());
   const informer: ClientNodeInformer<V1Job> = informerOf(cluster, path, myList, { registry, env, program: "shop" });
   for (const verb of ["add", "update", "delete"] as const)
@@ -134,6 +134,17 @@ describe("an informer", () => {
       expect([app.events, app.errors, app.lists]).toEqual([["add a"], [], 1]);
     },
   );
+
+  it.each([30, 42])("gets a change within 30 s if its trial freezes too, after %i s", async (seconds) => {
+    await using app = program();
+    await app.start();
+    cluster.faults.withholdBookmarks(resources.jobs);
+    await advance(seconds - 1);
+    cluster.faults.halfOpen();
+    create("a");
+    await advance(30);
+    expect([app.events, app.errors, app.lists]).toEqual([["add a"], [], 1]);
+  });
 
   it("delivers a deletion that its watch has lost", async () => {
     for (const name of "ab") create(name);
@@ -250,6 +261,36 @@ describe("an informer", () => {
     await advance(1);
     expect([app.events, app.lists]).toEqual([["add a", "add b", "update a"], 1]);
     expect(app.errors.length).toSatisfy((count: number) => count > 0 && count < 15);
+  });
+});
+
+describe.each([
+  ["client-node's informer", () => plainInformerOf(cluster, JOBS, listJobs)],
+  ["our informer", () => program().informer],
+])("while its watches are rejected, %s", (_, make) => {
+  /** Restarts after each error, and takes a `start` without another error for the end of the outage. */
+  async function callsInOutage(): Promise<string> {
+    const informer = make() as ClientNodeInformer<V1Job>;
+    const calls: string[] = [];
+    await Promise.all([informer.start(), advance(5)]);
+    const restart = async (): Promise<void> => {
+      await sleep(cluster.clock, 500);
+      const before = calls.length;
+      await informer.start();
+      if (!calls.slice(before).includes("error")) calls.push("recovered");
+    };
+    informer.on("connect", () => calls.push("connect"));
+    informer.on("error", () => (calls.push("error"), void restart()));
+    cluster.faults.failRequests({ match: { verb: "watch" }, status: 429, times: 3 });
+    cluster.faults.breakWatches();
+    await advance(25);
+    const result = calls.join(" ");
+    await Promise.all([informer.stop(), advance(1)]);
+    return result;
+  }
+
+  it("reports `connect` for each attempt, and `start` waits for its outcome", async () => {
+    expect(await callsInOutage()).toMatch(/^(error )?(connect error ){3}connect recovered$/);
   });
 });
 
