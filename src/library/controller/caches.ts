@@ -37,11 +37,6 @@ export function covers(
   return !resource.namespaced || !scope.namespace || scope.namespace === ref.namespace;
 }
 
-function latestMetadata({ overlay, cache }: CachedResource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
-  const key = keyOf(ref);
-  return (overlay.get(key) ?? cache.lister.get(key))?.metadata;
-}
-
 export function sourceOptions<T extends KubeObject>(source: Source<T>): SourceOptions<T> {
   return hasOptions(source) ? source : { resource: source };
 }
@@ -121,7 +116,8 @@ export class ControllerCaches {
   /** The latest metadata that we have of an object, even if we've just deleted it. Undefined if its type is not cached. */
   metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
     const cached = this.get(resource);
-    return cached && latestMetadata(cached, ref);
+    const key = keyOf(ref);
+    return (cached?.overlay.get(key) ?? cached?.cache.lister.get(key))?.metadata;
   }
 
   #requireFieldsOf(resource: Resource, cached: CachedResource): void {

@@ -63,17 +63,15 @@ export class CacheWaits {
     return this.#keys.size;
   }
 
-  /** Monotonic time in milliseconds since which the key waits for a cache; undefined if it does not. */
-  since(key: string, groupResource: string): number | undefined {
-    return this.#keys.get(key)?.waits.get(groupResource)?.since;
+  /** Returns how long the key has been waiting for a cache, or 0 if it isn't. */
+  waitedMs(key: string, groupResource: string): number {
+    const wait = this.#keys.get(key)?.waits.get(groupResource);
+    return wait ? this.#clock.monotonic() - wait.since : 0;
   }
 
-  /** Returns the age of the oldest wait for this cache in milliseconds, or 0 if no key is waiting for it. */
+  /** Returns the age of the oldest wait for this cache, or 0 if no key is waiting for it. */
   longestMs(groupResource: string): number {
-    const now = this.#clock.monotonic();
-    let first = now;
-    for (const { waits } of this.#keys.values()) first = Math.min(first, waits.get(groupResource)?.since ?? now);
-    return now - first;
+    return this.#keys.keys().reduce((longest, key) => Math.max(longest, this.waitedMs(key, groupResource)), 0);
   }
 
   start(key: string, { stale, span, startWaitSpan }: Skip): void {

@@ -26,6 +26,8 @@ interface GatedCache {
   readonly cached: CachedResource;
   readonly skips: Counter;
   readonly waitSeconds: Histogram;
+  /** What `skips` has counted, which a counter doesn't tell. */
+  count: number;
 }
 
 /** The reconciles of a controller that were skipped because of one cache. */
@@ -55,7 +57,6 @@ export class ConsistencyGate {
   readonly #env: Env;
   readonly #waits: CacheWaits;
   readonly #gated: Map<string, GatedCache> = new Map();
-  readonly #skipCounts: Map<string, number> = new Map();
 
   constructor({ controller, caches, enabled, waitsForCache, onCaughtUp, env }: ConsistencyGateOptions) {
     this.enabled = enabled;
@@ -69,7 +70,8 @@ export class ConsistencyGate {
     for (const cached of caches) {
       const { group, resource } = cached.resource;
       const labels = { controller, group, resource };
-      this.#gated.set(cached.groupResource, { cached, skips: skips.labels(labels), waitSeconds: waits.labels(labels) });
+      const gated = { cached, skips: skips.labels(labels), waitSeconds: waits.labels(labels), count: 0 };
+      this.#gated.set(cached.groupResource, gated);
     }
   }
 
@@ -80,9 +82,9 @@ export class ConsistencyGate {
 
   /** For each cache, the skipped reconciles since the start, and the longest wait in progress. */
   skips(): readonly CacheSkips[] {
-    return Array.from(this.#gated, ([name, { cached }]) => ({
+    return Array.from(this.#gated, ([name, { cached, count }]) => ({
       resource: cached.resource,
-      count: this.#skipCounts.get(name) ?? 0,
+      count,
       longestWaitMs: this.#waits.longestMs(name),
     }));
   }
@@ -147,11 +149,10 @@ export class ConsistencyGate {
     this.#waits.start(key, skip);
     for (const { groupResource } of skip.stale) {
       const gated = this.#gated.get(groupResource);
-      const since = this.#waits.since(key, groupResource);
-      gated?.skips.inc(1, skip.span);
-      this.#skipCounts.set(groupResource, (this.#skipCounts.get(groupResource) ?? 0) + 1);
-      const isOverdue = since !== undefined && this.#env.clock.monotonic() - since >= RELIST_AFTER_MS;
-      if (gated && isOverdue) relistStale(gated.cached.cache);
+      if (!gated) continue;
+      gated.skips.inc(1, skip.span);
+      gated.count += 1;
+      if (this.#waits.waitedMs(key, groupResource) >= RELIST_AFTER_MS) relistStale(gated.cached.cache);
     }
   }
 

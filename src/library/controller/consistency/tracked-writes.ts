@@ -115,9 +115,7 @@ export class TrackedWriter implements Writer {
   create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>> {
     const send = (tracked?: WriteOptions): Promise<Live<T>> => this.#client.create(resource, draft, tracked);
     if (!resource?.subresource) return this.#track({ verb: "create", resource, ref: draft?.metadata }, options, send);
-    const { deleteOptions } = draft ?? {};
-    const isDryRun = isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All";
-    if (resource.subresource.name !== "eviction" || isDryRun) return send(options);
+    if (!evicts(resource, draft)) return send(options);
     return this.#track({ verb: "delete", resource, ref: draft?.metadata }, options, send, () => ({ type: "evicted" }));
   }
 
@@ -193,6 +191,12 @@ export class TrackedWriter implements Writer {
       },
     });
   }
+}
+
+/** Whether creating this draft evicts a pod. An eviction can ask for a dry run in its body. */
+export function evicts({ subresource }: Resource, draft: Draft): boolean {
+  const { deleteOptions } = draft ?? {};
+  return subresource?.name === "eviction" && !(isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All");
 }
 
 function storedOutcome(resource: Resource, object: KubeObject): WriteOutcome {

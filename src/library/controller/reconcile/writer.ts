@@ -1,4 +1,3 @@
-import { isRecord } from "../../base/index.ts";
 import type { Holder, Informer } from "../../cache/index.ts";
 import {
   type DeepReadonly,
@@ -23,7 +22,7 @@ import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { ProcessWrites } from "../consistency/process-writes.ts";
-import { type Author, TrackedWriter } from "../consistency/tracked-writes.ts";
+import { type Author, evicts, TrackedWriter } from "../consistency/tracked-writes.ts";
 import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts";
 import type { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate, isOutsideCache, outsideCacheError } from "./drafts.ts";
@@ -242,9 +241,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const created = await this.#send({ verb: "create", resource, ref }, options, (options) =>
       this.#client.create(resource, placed, options),
     );
-    const { deleteOptions } = draft;
-    const isDryRun = options.dryRun === true || (isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All");
-    if (resource.subresource?.name === "eviction" && !isDryRun) this.#changed = true;
+    if (!options.dryRun && evicts(resource, draft)) this.#changed = true;
     return created;
   }
 
@@ -325,16 +322,14 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   #wrote(resource: Resource, stored: KubeObject | undefined): void {
     if (!stored) return void (this.#changed = true);
     const { calls, origins, writeSpans } = this.#options;
-    const key = writtenKey(resource, stored.metadata);
-    // A scale lacks most of the metadata.
-    const metadata = { ...(resource.subresource && this.#written.get(key)), ...stored.metadata };
+    const { metadata } = stored;
     // A write that removes the last finalizer gets no new version.
-    const wasRemoved = stored.metadata.deletionTimestamp !== undefined && isGone(stored);
+    const wasRemoved = metadata.deletionTimestamp !== undefined && isGone(stored);
     const isNew = !calls.hasSeen(resource, metadata.resourceVersion);
     if (wasRemoved || isNew) this.#changed = true;
     if (isNew) origins.wrote(metadata.resourceVersion);
     calls.saw(resource, metadata.resourceVersion);
-    this.#written.set(key, metadata);
+    this.#written.set(writtenKey(resource, metadata), { ...metadata });
     writeSpans?.wrote(resource, metadata.resourceVersion, calls.span.context);
   }
 }
