@@ -245,8 +245,10 @@ describe("the state of a cache in a Manager and in the sidecar", () => {
     await using scene = await startScene({});
     scene.delayMs = 50_000;
     await scene.run(2, 2);
+    // New watches stay late too, or a trial would bring the write in time.
+    const meanwhile = await scene.run(40);
     scene.delayMs = 0;
-    expect(Math.min(...staleShares(await scene.run(64)))).toBeGreaterThan(0);
+    expect(Math.min(...staleShares([...meanwhile, ...(await scene.run(24))]))).toBeGreaterThan(0);
     expect(staleShares(await scene.run(20))).toEqual(NEVER);
   });
 

@@ -5,10 +5,12 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ClientNodeInformer, type ListFunction, makeInformer } from "../../../src/client-node.ts";
 import { resources } from "../../../src/index.ts";
 import { type LogFields, noopLog, sleep } from "../../../src/library/base/index.ts";
+import { HealingInformer } from "../../../src/library/client-node/healing-informer.ts";
+import { targetOfPath } from "../../../src/library/client-node/make-informer.ts";
 import { parseWatchPath } from "../../../src/library/client-node/watch-path.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
-import { batchOf, informerOf, plainInformerOf } from "./application.ts";
+import { batchOf, connectTo, informerOf, plainInformerOf } from "./application.ts";
 
 const JOBS = "/apis/batch/v1/jobs";
 const spec = { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } } };
@@ -270,7 +272,7 @@ describe.each([
 ])("while its watches are rejected, %s", (_, make) => {
   /** Restarts after each error, and takes a `start` without another error for the end of the outage. */
   async function callsInOutage(): Promise<string> {
-    const informer = make() as ClientNodeInformer<V1Job>;
+    const informer = make();
     const calls: string[] = [];
     await Promise.all([informer.start(), advance(5)]);
     const restart = async (): Promise<void> => {
@@ -292,6 +294,17 @@ describe.each([
   it("reports `connect` for each attempt, and `start` waits for its outcome", async () => {
     expect(await callsInOutage()).toMatch(/^(error )?(connect error ){3}connect recovered$/);
   });
+});
+
+it("with client-node 0.x, only a failed first list rejects `start`", async () => {
+  const target = { ...targetOfPath(JOBS, listJobs), connect: connectTo(cluster.transport()), rejectsFailedStart: true };
+  const informer = new HealingInformer(target, { env: { clock: cluster.clock, log: noopLog } });
+  await Promise.all([informer.start(), advance(5)]);
+  cluster.faults.unreachable(true);
+  await advance(10);
+  const [restart] = await Promise.allSettled([informer.start(), advance(30)]);
+  await Promise.all([informer.stop(), advance(1)]);
+  expect(restart.status).toBe("fulfilled");
 });
 
 /** Runs `restart` five seconds after each error, in the handler's context as with `setTimeout`. */
