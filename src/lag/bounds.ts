@@ -33,7 +33,7 @@ export interface LagBounds {
  *
  * For the upper bound, a consistent read that didn't return the change must have been sent before the commit. Events
  * and bookmarks prove nothing here, because they can be delayed. For the lower bound, a change must have been committed
- * by the time its event arrived or a read returned it. docs/reference/lag.md has the full argument.
+ * by the time its event arrived or a read returned it.
  *
  * For example, a read sent at 10 s returns version 100. Version 101 is committed at 12 s, and reaches the head watch at
  * 13 s. At 20 s, the cache is still at version 100. Its lag is 8 s, and the bounds are 20 - 13 = 7 s and 20 - 10 = 10
