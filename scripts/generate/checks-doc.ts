@@ -66,7 +66,7 @@ Instead, the alert rules [group or hold back](alerts.md#one-alert-per-cause) the
 
 ## Order
 
-An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. If the pods of a Job have [two different problems](jobs.md#two-problems), the message names both.
+An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. If the pods of a Job have two different problems, the message names both.
 
 The checks in a row run only if the object is in the state in the left column. "Stop" means that the later rows are skipped for an object in that state,
 except for rows marked "even after a stop".
