@@ -21,5 +21,8 @@ export const MISSING_WRITE: string = cacheMissingWrite.name;
 /** Metric: the last delay of such a write. Above 0 while such writes show that the cache is lagging or stalled. */
 export const LATE_WRITE: string = cacheLateWrite.name;
 
-/** Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series. */
+/**
+ * Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series.
+ * It isn't a lower bound on the lag, because a key can wait for a bookmark even if its cache is healthy.
+ */
 export const LONGEST_WAIT = "stalewatch_longest_stale_sync_wait_seconds";

@@ -38,7 +38,8 @@ const OF_STALE_CACHE = "CacheLagging|WatchLagging|WatchFailing|StaleSkips";
  *
  * If a program's watch stalls, on-call gets a page. Its reconciles are skipped too, and that warning would go to the
  * team's receiver, where grouping can't merge it with the page. Each rule applies within one program, and none hides a
- * page. Only list a symptom that ends together with its cause, or it will notify after the fix.
+ * page. Only list a symptom that ends together with its cause, or it will notify after the fix. That rules out
+ * ReconcileErrors, StaleReads, EventsLost and JobsBlocked.
  */
 export const inhibitions: readonly Inhibition[] = [
   {

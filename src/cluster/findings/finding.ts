@@ -155,7 +155,7 @@ export interface Finding extends FindingCore {
   readonly deletedBy?: "ttl" | "program";
   /** The name of the workload, such as `backup-*`, if `owner` has another one. */
   readonly workload?: string;
-  /** Identifies the workload, if its owner and its name don't: `NAMESPACE/KIND/NAME`, and `/WORK` if that has several works. */
+  /** Identifies the workload, if its owner and its name don't: `NAMESPACE/KIND/NAME`, and `/WORK` if several workloads share that. */
   readonly workloadKey?: string;
   /** The labels that tell the workload from others of the same owner or name, such as `tenant=acme`. */
   readonly workLabels?: readonly string[];

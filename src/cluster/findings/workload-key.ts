@@ -1,4 +1,4 @@
-// The key of a workload is `NAMESPACE/KIND/NAME`, followed by `/WORK` if that has several works. objects/job/workload.ts defines it for Jobs.
+// The key of a workload is `NAMESPACE/KIND/NAME`, followed by `/WORK` if several workloads share that. objects/job/workload.ts defines it for Jobs.
 import type { Finding } from "./finding.ts";
 
 type OfWorkload = Pick<Finding, "owner" | "workload" | "workloadKey"> & {
@@ -9,7 +9,7 @@ export interface WorkloadName {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
-  /** What tells it from the other works with this name, such as `repo-name=wiki`. Empty if there is nothing. */
+  /** What tells it from the other workloads with this name, such as `repo-name=wiki`. Empty if there is nothing. */
   readonly work: string;
 }
 

@@ -4,7 +4,7 @@
 // A crash loop is the hard case. Suppose that an operator starts, becomes ready, and crashes 40 s later. Between
 // crashes it looks healthy, and its workload's condition only dates the latest one. So a container that's running again
 // still counts as down until it has clearly outlasted its last run, and we estimate when the loop began from the
-// kubelet's backoff.
+// kubelet's backoff. If one run lasts much longer than the one before it, the finding can go back to pending.
 import { compareText } from "../../library/base/index.ts";
 import {
   type ContainerStatus,

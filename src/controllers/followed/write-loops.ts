@@ -97,7 +97,7 @@ function writtenAt({ specWrite, otherWrite }: Digest): number | undefined {
 
 /**
  * Returns how long it took to make a window's writes. That can exceed the window, because a watch that catches up
- * delivers old writes all at once.
+ * delivers old writes all at once. The times come from the API servers, so clock skew between them can hide a slow loop.
  */
 function writingMs({ object, firstWrittenAt }: WriteWindow): number {
   const lastWrittenAt = writtenAt(object);
