@@ -255,6 +255,7 @@ function judgeByRhythm(
   if (success) return { laterSuccess: success.job };
   const graceMs = facts ? graceBySchedule(facts, run.createdMs) : graceByRecord(job, record);
   const firstMs = Math.min((facts ? streak?.since.sinceMs : record.failingSinceMs(run)) ?? run.endMs, run.endMs);
+  // An eviction or a node's shutdown says nothing about the work, so a first such failure waits for the next run.
   const isOneLostRun = isDisrupted && firstMs === run.endMs && !isHook(job);
   const overdueMs = isOneLostRun ? nextRunOverdueMs(run, record, facts) : undefined;
   if (overdueMs !== undefined) return { alertsFromMs: Math.max(overdueMs, firstMs + (graceMs ?? 0)) };

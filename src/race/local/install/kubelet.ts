@@ -3,7 +3,7 @@
 //
 // Suppose that its Deployment reads POD_NAMESPACE from the downward API, and mounts a certificate from a Secret. We
 // resolve both as the kubelet would, from the objects that are in the cluster right now. Nothing is cached, so a later
-// call sees a Secret that the program has filled in since.
+// call sees a Secret that the program has filled in since. Unlike in a pod, that also updates a file with a `subPath`.
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
 import { parseQuantity } from "../../../library/kube/index.ts";
