@@ -11,9 +11,11 @@ import { unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
-import { isInNamespaces } from "../../cluster/sources/index.ts";
+import { isInNamespaces, pluralOf, type Unread } from "../../cluster/sources/index.ts";
+import { resources } from "../../library/kube/index.ts";
 
 type CronJobsSettings = QuestionSettings & CronSettings;
+type SentReport = CronJobsReport & { readonly conclusion: string };
 
 export const command: Command<CronJobsSettings> = {
   flags: {
@@ -68,7 +70,14 @@ async function fromSidecar(settings: CronJobsSettings, { signal }: Context): Pro
   const namespaces = namespacesOf(settings);
   const path = selector === undefined ? "cronjobs" : `cronjobs?selector=${encodeURIComponent(selector)}`;
   const { querySidecar } = await import("../clients/sidecar.ts"); // a dump needs no HTTP client
-  const sent = await querySidecar<CronJobsReport>(path, "cronJobs", settings, signal);
+  const sent = await querySidecar<SentReport>(path, "cronJobs", settings, signal);
   const cronJobs = sent.cronJobs.filter(({ namespace }) => isInNamespaces(namespaces, namespace));
-  return { ...sent, cronJobs, unread: unreadBySidecar(sent, namespaces) };
+  return { ...sent, cronJobs, unread: [...unreadBySidecar(sent, namespaces), ...unattributed(sent)] };
+}
+
+/** A problem that no CronJob is marked with may belong to one that the user asked about. */
+function unattributed({ conclusion, cronJobs }: SentReport): readonly Unread[] {
+  if (conclusion !== "problem" || cronJobs.some(({ problem }) => problem)) return [];
+  const message = "the sidecar reports a problem, but doesn't say which CronJob has it: upgrade the sidecar";
+  return [{ what: pluralOf(resources.cronJobs), namespace: null, required: true, message }];
 }

@@ -3,6 +3,7 @@ import type { CronJobsReport } from "../../../src/jobs/cronjobs/index.ts";
 import { jsonList, type WireObject } from "../../cluster/sources/files.ts";
 import { memoryTerminal } from "../memory-terminal.ts";
 import { runCommand } from "../run-command.ts";
+import { serve } from "../serve.ts";
 
 const AT = "2026-01-09T10:30:00Z";
 
@@ -294,4 +295,25 @@ it("doesn't call a CronJob stuck for a long run that may be healthy", async () =
   const { findings } = JSON.parse((await run(["jobs", "-o", "json"], jsonList(objects))).out);
   expect(findings).toContainEqual(expect.objectContaining({ reason: "RunsLong", state: "stuck" }));
   expect((await cronJobsOf(...objects))[0]?.stuckRuns).toBeUndefined();
+});
+
+describe("a sidecar's report", () => {
+  it.each([
+    { conclusion: "problem", problem: undefined, name: "b", code: 1 },
+    { conclusion: "problem", problem: "job-failed", name: "a", code: 10 },
+    { conclusion: "problem", problem: "job-failed", name: "b", code: 0 },
+    { conclusion: "fine", problem: undefined, name: "a", code: 0 },
+  ])("of $conclusion, in which a has $problem, makes $name exit with $code", async (each) => {
+    const { conclusion, problem, name, code } = each;
+    const cronJobs = [
+      { namespace: "shop", name: "a", problem },
+      { namespace: "shop", name: "b" },
+    ].map((one) => ({ ...one, state: "waiting", schedule: "@daily", missedRuns: 0, failedInARow: null, runs: [] }));
+    const url = await serve((_, response) =>
+      response.end(JSON.stringify({ at: AT, conclusion, cronJobs, unread: [] })),
+    );
+    const result = await runCommand(["cronjobs", name, "--sidecar", url, "--exit-code", "-o", "json"]);
+    expect(result.code, result.err).toBe(code);
+    expect(result.err.includes("upgrade the sidecar")).toBe(code === 1);
+  });
 });
