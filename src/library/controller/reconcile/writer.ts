@@ -329,7 +329,8 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     if (wasRemoved || isNew) this.#changed = true;
     if (isNew) origins.wrote(metadata.resourceVersion);
     calls.saw(resource, metadata.resourceVersion);
-    this.#written.set(writtenKey(resource, metadata), { ...metadata });
+    // A scale lacks most of the metadata, such as the owners.
+    if (!resource.subresource) this.#written.set(writtenKey(resource, metadata), { ...metadata });
     writeSpans?.wrote(resource, metadata.resourceVersion, calls.span.context);
   }
 }
