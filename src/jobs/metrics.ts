@@ -108,7 +108,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_alert_since_timestamp_seconds",
     type: "gauge",
-    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. work_name tells apart the works of one owner or name. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. sidecar is the namespace, the Deployment and the status port of this sidecar, if it runs in a pod. Also has the labels listed in --owner-labels.",
+    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. work_name tells apart the workloads of one owner or name. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. sidecar is the namespace, the Deployment and the status port of this sidecar, if it runs in a pod. Also has the labels listed in --owner-labels.",
     labels: {
       ...alertLabels,
       severity: ["warning", "critical"],

@@ -15,7 +15,7 @@ import { findPatterns, type NameHints } from "./generated-names.ts";
 import { createdMs, isRunOfCronJob } from "./job.ts";
 
 export interface JobWorkload {
-  /** `NAMESPACE/KIND/NAME`, followed by `/WORK` if the owner or the name has several works. Alerts have these parts as labels. */
+  /** `NAMESPACE/KIND/NAME`, followed by `/WORK` if the owner or the name has several workloads. Alerts have these parts as labels. */
   readonly key: string;
   /**
    * The same as `key`, unless that rests on a guess, such as a suffix that only looks random. Only a later run with the same `provenKey`
