@@ -1,5 +1,5 @@
 // Failures that a success, a deletion or a restart must not hide, each beside its healthy twin.
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
 import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
