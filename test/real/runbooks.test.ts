@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { ruleFile } from "../../src/alerting/index.ts";
-import { read } from "../docs/markdown.ts";
+import { codeBlocks, read } from "../docs/markdown.ts";
 import { runbookLines } from "../alerting/runbooks.ts";
 import {
   Alertmanager,
@@ -44,8 +44,16 @@ const LIMITED: readonly (readonly [command: RegExp, code: number, output: RegExp
   [/^stalewatch tune .* --prometheus /, 0, /sync period is right is a separate question\. It can be evaluated in/],
 ];
 
+/** What the reader of the troubleshooting page looks for in the output of each command. */
+const SHOWN: readonly (readonly [command: RegExp, output: RegExp])[] = [
+  [/^stalewatch doctor$/, /^ok +\S+/m],
+  [/^stalewatch jobs /, /\b1 Job\b/],
+  [/^stalewatch dashboards /, /k8s_cluster=~/],
+  [/^kubectl get jobs /, /^ +\d+ \S+$/m],
+];
+
 describeReal(
-  "the commands of the runbooks",
+  "the commands of the runbooks and the troubleshooting page",
   [...clusterTools, "kubectl", "prometheus", "prometheus-alertmanager", "amtool"],
   () => {
     const stack = new AsyncDisposableStack();
@@ -106,6 +114,18 @@ describeReal(
       };
     });
     afterAll(() => stack.disposeAsync());
+
+    const symptoms = read("docs/troubleshooting.md").split(/^## /m).slice(1);
+
+    test.each(symptoms.map((text) => [text.split("\n")[0], codeBlocks(text)] as const))("%s", async (_, blocks) => {
+      expect(blocks).not.toEqual([]);
+      for (const command of blocks.map(({ text }) => text.trim())) {
+        const [, output] = SHOWN.find(([pattern]) => pattern.test(command)) ?? expect.fail(`add ${command} to SHOWN`);
+        const result = await run(command.replace("-n shop", "-n NAMESPACE"));
+        expect(result.code, result.output).toBe(0);
+        expect(result.output).toMatch(output);
+      }
+    });
 
     // Deletions run last, because other commands need the objects.
     const commands = runbookLines("sh").toSorted(
