@@ -139,10 +139,10 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
       await expectLife((operator) => fault.state === "frozen" || !faulty.includes(operator));
       if (fault.changes) for (const operator of faulty) expect(await stage.allReconcile(operator)).not.toContain(true);
       await record(name);
-      expect.soft(subjectsOf(profiled)).toEqual(notifies);
-      // Only the profile of Kueue links its silence to the Jobs that wait for it, so they may have a notification of their own.
-      const ofJobs = types.includes("workload") ? "StalewatchJobsBlocked" : undefined;
-      expect.soft(subjectsOf(general).filter((subject) => subject !== ofJobs)).toEqual(types);
+      // The team whose Jobs Kueue ignores hears of that too.
+      const ofJobs = types.includes("workload") ? ["StalewatchJobsBlocked"] : [];
+      expect.soft(subjectsOf(profiled)).toEqual([...ofJobs, ...notifies]);
+      expect.soft(subjectsOf(general)).toEqual([...ofJobs, ...types]);
       // Without a profile, silence alone must not page.
       const severities = new Set(general.alerts().map(({ severity }) => severity));
       expect.soft([...severities]).toEqual([fault.state === "frozen" ? "warning" : "critical"]);

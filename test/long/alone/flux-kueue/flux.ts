@@ -124,6 +124,10 @@ export const sourceController: Program = {
   async disturb({ raw }) {
     await raw.patch(`${REPOSITORIES}/slow`, { spec: { ignore: "/disturbed" } });
   },
+  async retry({ raw }) {
+    const annotations = { "reconcile.fluxcd.io/requestedAt": new Date().toISOString() };
+    await raw.patch(`${REPOSITORIES}/failing`, { metadata: { annotations } });
+  },
 };
 
 export const kustomizeController: Program = {

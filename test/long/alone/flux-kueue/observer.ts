@@ -17,7 +17,7 @@ const THRESHOLDS = [
 ];
 
 export interface Alert {
-  /** The program that its labels or its summary name, or else its label `program` or its name. */
+  /** Its `program` label, or else the program that its other labels or its summary name, or else its name. */
   readonly about: string;
   readonly severity: string | undefined;
   readonly text: string;
@@ -70,7 +70,7 @@ export class Observer implements AsyncDisposable {
       const { alertname = "", severity } = labels;
       // `program_id` only tells Alertmanager which alerts belong together.
       const head = JSON.stringify([{ ...labels, program_id: undefined }, withoutTimes(annotations["summary"] ?? "")]);
-      const subject = names.find((name) => head.includes(name)) ?? labels["program"] ?? alertname;
+      const subject = labels["program"] ?? names.find((name) => head.includes(name)) ?? alertname;
       const seconds = Math.round((Date.parse(startsAt) - this.#from) / 1_000);
       return {
         about: status === "firing" ? subject : `${subject} ${status}`,

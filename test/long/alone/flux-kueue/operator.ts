@@ -36,6 +36,8 @@ export interface Program {
   hasReconciled(cluster: RealCluster, revision: number): Promise<boolean[]>;
   /** Changes an object whose work takes longer than the threshold, while that work is in progress. */
   disturb?(cluster: RealCluster): Promise<void>;
+  /** Restarts work that a fault has cut off, whose next try may be many minutes away. */
+  retry?(cluster: RealCluster): Promise<void>;
   /** By the path of an object or a list: a reason that its conditions show after `populate`, or undefined for no conditions. */
   readonly states: Readonly<Record<string, string | undefined>>;
 }
