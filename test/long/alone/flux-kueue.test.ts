@@ -83,6 +83,7 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
 
   beforeEach(async () => {
     await stage.recover();
+    for (const { program } of stage.operators) await program.retry?.(stage.cluster);
     await stage.ask();
     await stage.whenReconciled();
     const isQuiet = async (): Promise<true> => {

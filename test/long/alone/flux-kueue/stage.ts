@@ -75,7 +75,6 @@ export class Stage implements AsyncDisposable {
 
   async recover(): Promise<void> {
     await Promise.all(this.operators.map((operator) => operator.recover()));
-    for (const { program } of this.operators) await program.retry?.(this.cluster);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
