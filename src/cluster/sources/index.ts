@@ -22,7 +22,7 @@ export { DumpedDigests } from "./dump/dumped-digests.ts";
 export { CREATE_DUMP, type Recording } from "./dump/format.ts";
 export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/read-dump.ts";
 export { linkKey, type RbacLinks, type TypeLinks } from "./links/links.ts";
-export { lacksAllStatusRights, lacksStatusRight } from "./links/status-rights.ts";
+export { lacksAllStatusRights, lacksLeaseRight, lacksStatusRight } from "./links/status-rights.ts";
 export { type ListedOptions, ListedSource } from "./listed/listed-source.ts";
 export { apiTimeout } from "./api-timeout.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";

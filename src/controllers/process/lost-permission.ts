@@ -4,7 +4,13 @@
 // status, so its objects just go quiet. We only draw the conclusion if it used to write that status, still needs the
 // type, and hasn't written since the roles changed.
 import type { RbacDenial, ServedApiType } from "../../cluster/profiles/index.ts";
-import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks } from "../../cluster/sources/index.ts";
+import {
+  lacksAllStatusRights,
+  lacksLeaseRight,
+  lacksStatusRight,
+  linkKey,
+  type RbacLinks,
+} from "../../cluster/sources/index.ts";
 import type { ControllerObjects } from "../row.ts";
 import { hasPart, namedAfter, parseName, distinctWords } from "./names.ts";
 import { instancesOf, type ControllerProcess } from "./processes.ts";
@@ -35,6 +41,8 @@ export function lostStatusRight(
   const resource = links.statusRights?.types[linkKey(type)]?.resource;
   if (!workload || account === undefined || link?.isGuess || state === "scaled-to-zero") return undefined;
   if (!instancesOf(process).every((one) => lacksStatusRight(accountOf(one) ?? "", type, links))) return undefined;
+  // A program that renews a Lease without the permission has other credentials, such as a mounted kubeconfig.
+  if (state === "leading" && lacksLeaseRight(account, links)) return undefined;
   const signs = readRoleSigns(account, type, links);
   if (!needsType(process, signs)) return undefined;
   const writtenAt = lastWriteOf(waits.objects(), (manager) => isManagerOf(workload, manager, signs));

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { lostStatusRight } from "../../../src/controllers/process/lost-permission.ts";
 import type { RbacLinks } from "../../../src/cluster/sources/index.ts";
 import { withRevoked } from "../../../src/cluster/sources/links/status-rights.ts";
+import { RoleIndex } from "../../../src/cluster/sources/links/roles.ts";
 import { linkedIn } from "../linked.ts";
 import { binding, clusterRole, grant } from "../roles.ts";
 import { ago, deployment, program, widget } from "../small-dumps.ts";
@@ -120,6 +121,21 @@ it.each([
   ["widgets", undefined],
 ])("with a field manager that names no program, and a role for %s", (resources, expected) => {
   expect(lostIn([widget("a"), ...ALPHA, role("alpha", resources), binding("alpha", "alpha")])).toEqual(expected);
+});
+
+it.each([
+  ["no Lease, so that it has other credentials", role("lock", "configmaps", { apiGroups: [""] }), undefined],
+  ["its Lease", role("lock", "leases", { apiGroups: ["coordination.k8s.io"], resourceNames: ["lock"] }), LOST],
+])("a leading program whose account may write no status, and %s", (_, lock, expected) => {
+  const index = new RoleIndex();
+  for (const json of [lock, binding("lock", "alpha")])
+    index.add({ group: "rbac.authorization.k8s.io", kind: json.kind }, json);
+  const { leaseWriters } = index.statusRightsOf([]);
+  const listed = (links: RbacLinks): RbacLinks => ({
+    ...links,
+    statusRights: { ...links.statusRights!, leaseWriters },
+  });
+  expect(lostIn([WRITTEN, ...ALPHA, WHOLE], listed)).toEqual(expected);
 });
 
 it("keeps the program whose binding was deleted while the source watched", () => {

@@ -39,6 +39,8 @@ export interface StatusRights {
   readonly grants: readonly { readonly statuses: readonly string[]; readonly subjects: readonly string[] }[];
   /** The other permissions for each type, by `linkKey`. Lacks the types whose plural is a guess, and those without the subresource. */
   readonly types: Readonly<Record<string, TypeRights>>;
+  /** The subjects that may write at least one Lease. Missing for a dump. */
+  readonly leaseWriters?: readonly string[];
   /** The wall time at which a list first showed these grants. Missing for a dump. */
   readonly since?: number;
 }

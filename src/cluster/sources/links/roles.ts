@@ -115,7 +115,10 @@ export class RoleIndex {
 
   /** Returns all permissions to write a custom status. Requires complete lists of the roles and bindings. */
   statusRightsOf(types: readonly LinkedType[]): StatusRights {
-    return this.#statusRights(types, [], () => ({}));
+    const leaseWriters = this.#bindings.flatMap(({ role, accounts, groups }) =>
+      this.#allowedBy(role, "leases").size > 0 ? [...accounts, ...groups] : [],
+    );
+    return { ...this.#statusRights(types, [], () => ({})), leaseWriters: structuredClone([...new Set(leaseWriters)]) };
   }
 
   /** Like `statusRightsOf`, for a dump, which may lack roles and the plural of a type. Undefined unless it has all four RBAC kinds. */

@@ -8,6 +8,8 @@ import { ALL_ACCOUNTS } from "./status-rights.ts";
 export interface RoleAccess {
   /** The types whose status it may write for all objects. A rule with `resourceNames` is that of an operand, which reports on itself. */
   readonly statuses: readonly string[];
+  /** The types that it may write and that include Leases. */
+  readonly leases: readonly string[];
   /** The types whose status it may write for at least one object. This list and the next ones lack the types of Kubernetes. */
   readonly someStatuses: readonly string[];
   readonly finalizers: readonly string[];
@@ -17,11 +19,13 @@ export interface RoleAccess {
 
 const WRITES: ReadonlySet<string> = new Set(["update", "patch", "*"]);
 const WATCHES: ReadonlySet<string> = new Set(["list", "watch", "*"]);
+const LEASES = /^(?:coordination\.k8s\.io|\*)\/(?:leases|\*)$/;
 
 export function permissionsIn(rules: readonly Json[]): RoleAccess {
   const general = rules.filter((rule) => stringsIn(rule["resourceNames"]).length === 0);
   return {
     statuses: typesIn(general, WRITES, "status"),
+    leases: typesIn(rules, WRITES, undefined).filter((type) => LEASES.test(type)),
     someStatuses: typesIn(rules, WRITES, "status").filter(isCustom),
     finalizers: typesIn(general, WRITES, "finalizers").filter(isCustom),
     updates: typesIn(general, WRITES, undefined).filter(isCustom),

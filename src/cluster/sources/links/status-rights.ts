@@ -19,9 +19,17 @@ export function lacksAllStatusRights(account: string, { statusRights: rights }: 
   return rights !== undefined && statusesOf(account, rights).length === 0;
 }
 
+/** Whether the roles prove that the account may write no Lease. */
+export function lacksLeaseRight(account: string, { statusRights: rights }: RbacLinks): boolean {
+  return rights?.leaseWriters !== undefined && !isAmong(account, rights.leaseWriters);
+}
+
 function statusesOf(account: string, { grants }: StatusRights): readonly string[] {
-  const own = new Set([account, `${account.slice(0, account.indexOf("/"))}/*`, ALL_ACCOUNTS]);
-  return grants.flatMap(({ subjects, statuses }) => (subjects.some((subject) => own.has(subject)) ? statuses : []));
+  return grants.flatMap(({ subjects, statuses }) => (isAmong(account, subjects) ? statuses : []));
+}
+
+function isAmong(account: string, subjects: readonly string[]): boolean {
+  return [account, `${account.slice(0, account.indexOf("/"))}/*`, ALL_ACCOUNTS].some((own) => subjects.includes(own));
 }
 
 const NO_ACCOUNTS: TypeLinks = { byName: [], byGroup: [], clusterWide: [], releases: [] };
