@@ -1,16 +1,17 @@
 // Creates dist/ for the package: the library as JavaScript with declarations, and the commands as a bundle, which starts faster and uses
 // less memory. Development needs no build: Node strips the types.
-import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, posix } from "node:path";
+import { execFileSync, spawnSync } from "node:child_process";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { build, type Plugin } from "vite";
 import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..");
 const dist = join(root, "dist");
+const tsc = join(root, "node_modules/.bin/tsc");
 
 rmSync(dist, { recursive: true, force: true });
-const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", "tsconfig.build.json"], {
+const { status } = spawnSync(tsc, ["--project", "tsconfig.build.json"], {
   cwd: root,
   stdio: "inherit",
 });
@@ -18,6 +19,7 @@ if (status !== 0) process.exit(status ?? 1);
 await bundleCommands();
 await writePageAssets();
 await guardEntryPoints();
+removeUnusedDeclarations();
 // What `stalewatch version` tells; where there is no checkout to ask, as in an image's build, COMMIT may say it.
 const { stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
 const commit = process.env["COMMIT"] || (stdout ?? "").trim();
@@ -71,6 +73,15 @@ async function guardEntryPoints(): Promise<void> {
     writeFileSync(join(root, entry.require.default), forwarder);
     writeFileSync(join(root, entry.require.types), `export * from "./${basename(file)}";\n`);
   }
+}
+
+/** No entry point imports the declarations of many internal modules, and installed, they would take almost a megabyte. */
+function removeUnusedDeclarations(): void {
+  const entries = Object.values(manifest.exports).flatMap((entry) => (typeof entry === "string" ? [] : entry.types));
+  const args = ["--ignoreConfig", "--listFilesOnly", "--module", "nodenext", ...entries];
+  const listed = execFileSync(tsc, args, { cwd: root, encoding: "utf8" });
+  const used = new Set(listed.split(/\r?\n/).map((file) => resolve(root, file)));
+  for (const file of globSync("**/*.d.ts", { cwd: dist })) if (!used.has(join(dist, file))) rmSync(join(dist, file));
 }
 
 /** Writes dist/cli/, with the licenses of all bundled packages. */

@@ -1,16 +1,37 @@
 import { existsSync, globSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { codeSpans, documents, read, root, withoutBlocks } from "./markdown.ts";
 
-/** Returns links and images whose file or heading does not exist. Ignores external links. */
-function brokenLinks(document: string, text: string): string[] {
+/** Returns the targets of links and images, except for external ones. */
+function relativeLinks(text: string): string[] {
   const links = withoutBlocks(text).matchAll(
     /\]\(([^)\s]+)[^)]*\)|^\[[^\]]+\]: *(\S+)|<(?:img|a)\b[^>]* (?:src|href)="([^"]+)"/gm,
   );
   return [...links]
     .map(([, inline, reference, html]) => inline ?? reference ?? html ?? "")
-    .filter((target) => !/^[a-z]+:/.test(target) && !leads(document, text, target));
+    .filter((target) => !/^[a-z]+:/.test(target));
+}
+
+/** Returns links and images whose file or heading does not exist. */
+function brokenLinks(document: string, text: string): string[] {
+  return relativeLinks(text).filter((target) => !leads(document, text, target));
+}
+
+/** npm adds the README and the license to `files`, whose entries are plain paths. */
+function isPackaged(path: string): boolean {
+  const covers = (entry: string): boolean => `${path}/`.startsWith(`${entry}/`);
+  const excluded = manifest.files.filter((entry) => entry.startsWith("!")).map((entry) => entry.slice(1));
+  return ["README.md", "LICENSE", ...manifest.files].some(covers) && !excluded.some(covers);
+}
+
+/** Returns links and images whose file is not in the npm package. */
+function linksOutOfPackage(document: string, text: string): string[] {
+  return relativeLinks(text).filter((target) => {
+    const [path = ""] = target.split("#");
+    return path !== "" && !isPackaged(join(dirname(document), decodeURIComponent(path)));
+  });
 }
 
 function leads(document: string, text: string, target: string): boolean {
@@ -81,4 +102,24 @@ describe("relative links", () => {
     "that work are not reported: %s",
     (link) => expect(brokenLinks("NEW.md", `# A\n\n${link}\n`)).toEqual([]),
   );
+});
+
+// npm packs the pages as they are, so they name any other file of the repository by its path instead of linking to it.
+describe("links in the npm package", () => {
+  it.each(documents().filter(isPackaged))("lead from %s to packaged files", (document) => {
+    expect(linksOutOfPackage(document, read(document))).toEqual([]);
+  });
+
+  it("are checked against a list of files without patterns", () => {
+    expect(manifest.files.filter((entry) => /[*?{[]|\/$/.test(entry))).toEqual([]);
+  });
+
+  it.each([
+    ["[x](../src/index.ts)", 1],
+    ["![x](../charts/stalewatch/icon.png)", 1],
+    ["[x](../bin/executable.js)", 1],
+    ["[x](../README.md#limits) [y](../dashboards) [z](#a) ![picture](images/trace.png)", 0],
+  ])("that leave it are reported: %s", (links, count) => {
+    expect(linksOutOfPackage("docs/NEW.md", links)).toHaveLength(count);
+  });
 });
