@@ -185,10 +185,6 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       const folder = screenshotFolder();
       await page.screenshot({ path: `${folder}/status-desktop.png`, fullPage: true });
       await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
-      await page.screenshot({ path: `${folder}/status-dark.png` });
-      await (
-        await visit(await newTab(browser, PHONE), urls.everything)
-      ).screenshot({ path: `${folder}/status-phone.png`, fullPage: true });
       await (
         await open(`${urls.everything}?finding=shop/Job/export-orders/image-pull`)
       ).screenshot({ path: `${folder}/status-finding.png`, fullPage: true });
