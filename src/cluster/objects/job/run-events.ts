@@ -30,11 +30,16 @@ export function stemOf(name: string): string {
   return name.slice(0, STEM_LENGTH).replace(/[-\d]+$/, "");
 }
 
+/** Returns the stem of the Job that a pod with this name would have. */
+export function stemOfPod(name: string): string {
+  return stemOf(name.slice(0, -SUFFIX_LENGTH));
+}
+
 /** Returns the stem of the Job that an event may be about. Undefined for routine events and other kinds. */
 export function stemOfEvent({ involvedObject, reason = "" }: DeepReadonly<Event>): string | undefined {
   const { kind, name = "" } = involvedObject ?? {};
   if (ROUTINE_REASONS.includes(reason)) return undefined;
-  if (kind === "Pod") return stemOf(name.slice(0, -SUFFIX_LENGTH));
+  if (kind === "Pod") return stemOfPod(name);
   return kind === "Job" ? stemOf(name) : undefined;
 }
 

@@ -25,6 +25,8 @@ const RETRY_MS = 10 * 60_000;
 export interface TypeLines {
   /** Returns the part of an object that the file may contain. */
   recorded(object: DeepReadonly<KubeObject>): object;
+  /** Called before the first page of each list. */
+  startList?(): void;
   /** Writes a complete list. Each of `pages` is a JSON array of items, and not empty. */
   list(list: ListFields, pages: readonly string[]): Promise<void>;
   event(type: "ADDED" | "MODIFIED" | "DELETED", fields: object): Promise<void>;
@@ -44,7 +46,7 @@ export interface RecordTypeOptions {
   readonly resource: Resource;
   readonly scope: Scope;
   readonly lines: TypeLines;
-  readonly onObject?: ((object: DeepReadonly<KubeObject>) => void) | undefined;
+  readonly onObject?: ((object: DeepReadonly<KubeObject>, isDeleted: boolean) => void) | undefined;
   /** Receives problems that do not end the recording, one line each. */
   readonly onProblem: (problem: string) => void;
   readonly env: Pick<Env, "clock" | "random">;
@@ -75,6 +77,7 @@ export async function recordType(options: RecordTypeOptions, signal: AbortSignal
 
 /** Collects the pages of a list as text, and writes them as one line. */
 function listLine({ lines, onObject, env }: RecordTypeOptions): Draft<KubeObject> {
+  lines.startList?.();
   const pages: string[] = [];
   const undecodable: object[] = [];
   const sentAt = new Date(env.clock.now()).toISOString();
@@ -86,7 +89,7 @@ function listLine({ lines, onObject, env }: RecordTypeOptions): Draft<KubeObject
           undecodable.push({ why: event.why, ...(event.object && { object: lines.recorded(event.object) }) });
         } else if (event.type === "ADDED") {
           items.push(lines.recorded(event.object));
-          onObject?.(event.object);
+          onObject?.(event.object, false);
         }
       }
       // Serializing a whole list at once would block the event loop.
@@ -100,7 +103,7 @@ function listLine({ lines, onObject, env }: RecordTypeOptions): Draft<KubeObject
 function writeEvent({ lines, onObject }: RecordTypeOptions, event: WatchEvent<KubeObject>): Promise<void> | undefined {
   if (event.type === "BOOKMARK") return lines.bookmark(event.resourceVersion);
   if (!event.object) return undefined;
-  onObject?.(event.object);
+  onObject?.(event.object, (event.type === "UNDECODABLE" ? event.change : event.type) === "DELETED");
   const object = lines.recorded(event.object);
   if (event.type !== "UNDECODABLE") return lines.event(event.type, { object });
   return event.change && lines.event(event.change, { undecodable: event.why, object });

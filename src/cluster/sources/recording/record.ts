@@ -40,6 +40,7 @@ import { recordedTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { cachedScope, eachNamespace } from "../scopes.ts";
 import { RecordingFile } from "./format.ts";
+import { PodEvents } from "./pod-events.ts";
 import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
@@ -58,13 +59,19 @@ export async function recordCluster(options: RecordOptions, signal: AbortSignal)
   const { namespaces, targets, path, env } = options;
   const file = await RecordingFile.create(path, env.clock);
   const parts = new Supervisor(signal);
-  const startType = (
-    resource: Resource,
-    namespace: string | undefined,
-    onObject?: RecordTypeOptions["onObject"],
-  ): void => {
+  const podEventsIn = new Map<string | undefined, PodEvents>();
+  const startType = (resource: Resource, namespace: string | undefined, discovery?: OwnerDiscovery): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
-    const lines = objectLines(file, resource, scope, options);
+    const podEvents = podEventsIn.getOrInsertComputed(
+      namespace,
+      () => new PodEvents(objectLines(file, resources.events, scope, options)),
+    );
+    const lines = resource === resources.events ? podEvents.lines : objectLines(file, resource, scope, options);
+    const onObject: RecordTypeOptions["onObject"] = (object, isDeleted) => {
+      discovery?.observe(object as DeepReadonly<Job>);
+      const written = showTo(podEvents, resource, object, isDeleted);
+      if (written) parts.start(() => written);
+    };
     // A replay can't look up the pod that holds a Lease, so record all pods instead of only those of Jobs.
     const watched = resource === resources.pods ? scope : cachedScope(resource, namespace);
     parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
@@ -82,7 +89,7 @@ export async function recordCluster(options: RecordOptions, signal: AbortSignal)
         startType(found, namespace);
       });
       parts.start((stop) => discovery.run({ signal: stop }));
-      startType(resource, namespace, (job) => discovery.observe(job as DeepReadonly<Job>));
+      startType(resource, namespace, discovery);
     }
   }
   parts.start((stop) => recordDigests(options, { file, parts, owners }, stop));
@@ -93,6 +100,20 @@ export async function recordCluster(options: RecordOptions, signal: AbortSignal)
   } finally {
     await file.close();
   }
+}
+
+/** Returns a promise if the object causes withheld Events to be written. */
+function showTo(
+  podEvents: PodEvents,
+  resource: Resource,
+  object: DeepReadonly<KubeObject>,
+  isDeleted: boolean,
+): Promise<void> | undefined {
+  if (resource === resources.events) return podEvents.noteEvent(object, isDeleted);
+  if (resource === resources.jobs) return podEvents.noteJob(object);
+  return resource === resources.pods && isOfJob(object as DeepReadonly<Pod>)
+    ? podEvents.notePodOfJob(object)
+    : undefined;
 }
 
 function discoveryFor(
@@ -150,7 +171,7 @@ function pickRecordedPart(resource: Resource, object: DeepReadonly<KubeObject>, 
 
 /**
  * Whether an Event may be about an object that we check. This errs on the side of yes, because an Event doesn't show
- * whether its pod belongs to a Job, or whether its custom resource will own one.
+ * whether its custom resource will own a Job. `PodEvents` has already left out those of other pods.
  */
 function isAboutEvaluated(
   { involvedObject }: DeepReadonly<Event>,
