@@ -81,10 +81,7 @@ export async function askCluster<A>(
   } else {
     const { followed } = features.useControllers();
     await source.watchDigests();
-    const recently = clock.now() - RECENT_WRITE_MS - PRECISION_MS;
-    const mayLoop = followed.typesWrittenSince(recently).some(isWatched);
-    await Promise.all([mayLoop && watchLoops(followed, clock, options), source.readDiscoveredTypes()]);
-    if (!options.supplementsSidecar) noteUnseenLoops(followed.typesWrittenSince(recently), options);
+    await readTypesAndLoops(source, followed, options);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();
       for (const type of [resources.jobs, resources.cronJobs])
@@ -165,29 +162,49 @@ async function evaluate(source: ListedSource, options: AskClusterOptions): Promi
   });
 }
 
-/** A one-off command watches only the requested types, and lists the others once. */
-function isWatched({ policy }: ProfiledType): boolean {
-  return policy.isRequested;
+/**
+ * Lists the types without a profile, and looks for write loops in any type that was just written. The requested types
+ * are already being watched, so their search doesn't have to wait for the lists.
+ */
+async function readTypesAndLoops(
+  source: ListedSource,
+  followed: FollowedObjects,
+  { signal, onWait, supplementsSidecar }: AskClusterOptions,
+): Promise<void> {
+  const { clock } = source.env;
+  const recently = clock.now() - RECENT_WRITE_MS - PRECISION_MS;
+  const said = new Set<string>();
+  const sayOnce = (why: string): void => {
+    if (!said.has(why)) onWait?.(why);
+    said.add(why);
+  };
+  const readOthers = async (): Promise<void> => {
+    await source.readDiscoveredTypes();
+    const types = supplementsSidecar ? [] : followed.typesWrittenSince(recently).filter((type) => !isRequested(type));
+    for (const type of types)
+      source.watchDiscovered(type, (problem) => sayOnce(`cannot check ${pluralOf(type)} for write loops: ${problem}`));
+    if (types.length > 0) await watchLoops(followed, clock, signal, sayOnce);
+  };
+  const mayLoop = followed.typesWrittenSince(recently).some(isRequested);
+  await Promise.all([mayLoop && watchLoops(followed, clock, signal, sayOnce), readOthers()]);
 }
 
-/** Without this note, a controller would look fine while an alert reports its write loop. */
-function noteUnseenLoops(justWritten: readonly ProfiledType[], { onWait }: AskClusterOptions): void {
-  const names = justWritten.filter((type) => !isWatched(type)).map(pluralOf);
-  if (names.length === 0) return;
-  onWait?.(`${names.join(", ")} just changed: to check for a write loop, add --watch or --sidecar`);
+function isRequested({ policy }: ProfiledType): boolean {
+  return policy.isRequested;
 }
 
 /** After an object was just written, waits to see whether a controller rewrites it in a loop. `timeoutMs` does not limit this. */
 async function watchLoops(
   followed: FollowedObjects,
   clock: Clock,
-  { signal, onWait }: AskClusterOptions,
+  signal: AbortSignal | undefined,
+  onWait: (why: string) => void,
 ): Promise<void> {
   const startedAt = clock.now();
-  onWait?.(`an object was just written: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
+  onWait(`an object was just written: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
   // Allow some extra time, because an object's window only starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);
   const isPending = (): boolean => followed.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
-  if (isPending()) onWait?.("an object is being rewritten in a loop: watching until it stops or reaches its threshold");
+  if (isPending()) onWait("an object is being rewritten in a loop: watching until it stops or reaches its threshold");
   while (isPending()) await sleep(clock, LOOP_POLL_MS, signal);
 }

@@ -24,7 +24,7 @@ async function write(): Promise<void> {
 }
 
 /** Runs a check while `busy` writes for `writeMs`. */
-async function check(writeMs: number, thresholds: ThresholdRules = [], supplementsSidecar = false) {
+async function check(writeMs: number, thresholds: ThresholdRules = [], supplementsSidecar = false, writeOnce = write) {
   const { clock } = cluster;
   const startedAt = clock.now();
   const options = { namespaces: [], profiles: [], limit: 5, timeoutMs: 5_000, userAgent: "test", env: { clock } };
@@ -37,11 +37,12 @@ async function check(writeMs: number, thresholds: ThresholdRules = [], supplemen
   });
   while (!state.isDone) {
     await cluster.settle({ advance: STEP_MS });
-    if (clock.now() - startedAt < writeMs) await write();
+    if (clock.now() - startedAt < writeMs) await writeOnce();
   }
   const { at, controllers, unread } = await checking;
   const row = controllers.find(({ name }) => name === "deployment");
-  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, unread, notes };
+  const looping = controllers.filter(({ loops }) => loops.length > 0);
+  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, looping, unread, notes };
 }
 
 describe("a single check of a cluster", () => {
@@ -73,20 +74,45 @@ describe("a single check of a cluster", () => {
     expect(await check(60_000, thresholds)).toMatchObject({ seconds: 11, row });
   });
 
-  it.each([
-    { agoMs: 4_000, notes: [] },
-    { agoMs: 1_000, notes: ["widgets.example.com just changed: to check for a write loop, add --watch or --sidecar"] },
-  ])("notes $notes if a type that it doesn't watch was written $agoMs ms ago", async ({ agoMs, notes }) => {
+  describe("with a type that has no profile", () => {
     const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
-    cluster.register({ ...widgets, subresources: ["status"] });
-    cluster.objects.create(widgets, { metadata: web, spec: {} });
-    await cluster.settle({ advance: 60_000 });
-    const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
-    const body = { status: { observedGeneration: 1 } };
-    await client.patch(widgets, web, { type: "merge", body }, { subresource: "status", fieldManager: "busy" });
-    await cluster.settle({ advance: agoMs });
-    expect(await check(0, [], true), "with --sidecar --logs").toMatchObject({ notes: [] });
-    expect(await check(0)).toMatchObject({ seconds: 0, notes });
+    const writeWidget = async (): Promise<void> => {
+      const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+      const body = { status: { observedGeneration: 1, triedAt: String(cluster.clock.now()) } };
+      await client.patch(widgets, web, { type: "merge", body }, { subresource: "status", fieldManager: "busy" });
+    };
+
+    beforeEach(async () => {
+      cluster.register({ ...widgets, subresources: ["status"] });
+      cluster.objects.create(widgets, { metadata: web, spec: {} });
+      await cluster.settle({ advance: 60_000 });
+      await writeWidget();
+    });
+
+    it.each([
+      { agoMs: 4_000, seconds: 0 },
+      { agoMs: 1_000, seconds: 11 },
+    ])("takes $seconds s if the last write was $agoMs ms ago", async ({ agoMs, seconds }) => {
+      await cluster.settle({ advance: agoMs });
+      expect(await check(0)).toMatchObject({ seconds, looping: [], unread: [] });
+      expect(cluster.openWatches()).toBe(0);
+    });
+
+    it("finds a write loop", async () => {
+      const looping = [{ finding: { check: "write-loop" }, loops: [{ kind: "Widget", managers: ["busy"] }] }];
+      expect(await check(60_000, [], false, writeWidget)).toMatchObject({ seconds: 31, looping });
+    });
+
+    it("leaves that to a sidecar if it only adds logs", async () => {
+      expect(await check(60_000, [], true, writeWidget)).toMatchObject({ seconds: 0, notes: [] });
+    });
+
+    it("says so if it may not watch the type", async () => {
+      cluster.faults.failRequests({ match: { resource: "widgets", verb: "watch" }, status: 403 });
+      const { looping, notes } = await check(60_000, [], false, writeWidget);
+      expect(looping).toEqual([]);
+      expect(notes).toContainEqual(expect.stringContaining("cannot check widgets.example.com for write loops"));
+    });
   });
 
   it("answers for the other types if one is too slow", async () => {

@@ -27,6 +27,9 @@ import { pluralOf } from "../unread.ts";
 /** The part of the timeout that one page may take. The whole report waits for a type whose conversion webhook hangs. */
 const PAGE_SHARE = 1 / 3;
 
+/** Outlasts a command's search for write loops, and what it reads afterwards. */
+const WATCH_SECONDS = 600;
+
 /** How far the lists of the types without a profile have come. */
 export interface TypesProgress {
   readonly done: number;
@@ -46,9 +49,11 @@ interface DigestList {
   /** When the list was sent. */
   readonly at: number;
   readonly objects: readonly Digest[];
+  /** Where a watch can continue the list of each scope. */
+  readonly ends: readonly (Scope & { readonly resourceVersion: string })[];
 }
 
-/** Lists each discovered type once, without a watch. A type whose list fails or is too large is left unchecked, and affects no other. */
+/** Lists each discovered type once, and only watches it on request. A type whose list fails or is too large is left unchecked, and affects no other. */
 export class ListedDiscovered implements DiscoveredDigests {
   readonly #options: ListedDiscoveredOptions;
   readonly #client: ListerWatcher;
@@ -89,6 +94,26 @@ export class ListedDiscovered implements DiscoveredDigests {
     }
   }
 
+  /** Passes the changes since a type's list to the observer. Rejects if a watch fails, and after the abort. */
+  async watch(type: ProfiledType, signal: AbortSignal): Promise<void> {
+    const result = this.#results.get(type);
+    if (!this.#delivery || !result || "reason" in result) return;
+    const { observer, keptLabels } = this.#delivery;
+    const resource = digestResource(type, keptLabels);
+    const watches = result.ends.map(async (end) => {
+      for await (const events of this.#client.watch(resource, { ...end, timeoutSeconds: WATCH_SECONDS, signal })) {
+        const arrival = { at: this.#options.clock.now(), isLive: true };
+        for (const event of events) {
+          if (event.type === "DELETED") observer.remove(type, event.object as Digest, arrival);
+          else if (event.type === "ADDED" || event.type === "MODIFIED")
+            observer.set(type, event.object as Digest, arrival);
+        }
+      }
+      throw new Error("its watch has ended");
+    });
+    await Promise.all(watches);
+  }
+
   coverageOf(type: ProfiledType): DigestCoverage {
     const result = this.#results.get(type);
     return { knownUntil: result && "at" in result ? result.at : Number.NEGATIVE_INFINITY };
@@ -117,6 +142,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     const resource = digestResource(type, keptLabels);
     const at = clock.now();
     const objects: Digest[] = [];
+    const ends: DigestList["ends"][number][] = [];
     for (const scope of scopesOf(type, namespaces)) {
       try {
         for await (const page of this.#pages(resource, scope)) {
@@ -125,13 +151,14 @@ export class ListedDiscovered implements DiscoveredDigests {
           // An aggregated API may ignore the limit, so a page can be too long for the arguments of one call.
           for (const object of page.items) objects.push(object as Digest);
           this.#objects += page.items.length;
-          if (!page.last) this.#report();
+          if (page.last) ends.push({ ...scope, resourceVersion: page.resourceVersion });
+          else this.#report();
         }
       } catch (error) {
         return failedRequest(error, "list", scope.namespace);
       }
     }
-    return { at, objects };
+    return { at, objects, ends };
   }
 
   /** Limits the time of each page, and not that of the list. */

@@ -16,6 +16,7 @@ import {
 } from "../../../library/kube/index.ts";
 import { isWatchCacheBehind } from "../../../lag/index.ts";
 import { followScheduleWrites, type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
+import type { ProfiledType } from "../../profiles/index.ts";
 import { apiTimeout } from "../api-timeout.ts";
 import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
@@ -55,6 +56,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly #discovery: Discovery;
   readonly #discovered: ListedDiscovered;
   readonly #notes: string[] = [];
+  readonly #disposed: AbortController = new AbortController();
+  readonly #watches: Promise<void>[] = [];
   /** Stands for the start, because the clock only has the cluster's time from then on. */
   #firstResponseAt: number | undefined;
   #isServerBehind = false;
@@ -261,6 +264,15 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await Promise.all([this.#discovered.read(), this.#inTime((signal) => this.digests.readLinks(signal))]);
   }
 
+  /** Watches one of the types that `readDiscoveredTypes` has listed, until disposal. */
+  watchDiscovered(type: ProfiledType, onFailure: (problem: string) => void): void {
+    const { signal } = this.#disposed;
+    const watching = this.#discovered.watch(type, signal).catch((error: unknown) => {
+      if (!signal.aborted) onFailure(messageOf(error));
+    });
+    this.#watches.push(watching);
+  }
+
   /** Lists the Events and pods that `ask` requests, and calls it again until it requests no new ones. Rejects only after an abort. */
   async readDetails(ask: () => void): Promise<void> {
     const { details } = this.digests;
@@ -303,7 +315,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.digests.close();
+    this.#disposed.abort();
+    await Promise.all([this.digests.close(), ...this.#watches]);
   }
 }
 
