@@ -13,6 +13,7 @@ import { StateConfigMap } from "../state/state-config-map.ts";
 import { StateFile } from "../state/state-file.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
+import { FindingAudit } from "./finding-audit.ts";
 import { FindingLog } from "./finding-log.ts";
 import {
   hasEvaluatedFirstLists,
@@ -105,7 +106,8 @@ export class LiveEvaluation implements JobsEvaluation {
       while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))
         this.#forgetDeleted(namespaceReader, env.clock.now());
     };
-    const readers = [...this.#discoveries(), lookups, namespaceReader];
+    const audit = new FindingAudit({ findings, caches: () => source.caches.started(), client: client.quiet(), env });
+    const readers = [...this.#discoveries(), lookups, namespaceReader, audit];
     this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...this.#stores];
   }
 

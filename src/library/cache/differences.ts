@@ -87,7 +87,7 @@ export function takeSnapshot(cache: AuditedCache): Snapshot {
 
 /** Compares a snapshot with a metadata list. Rejects with the errors of that list. */
 export async function compare(
-  cache: AuditedCache,
+  cache: Omit<AuditedCache, "contents">,
   snapshot: Snapshot,
   listing: Listing,
   signal: AbortSignal,

@@ -16,6 +16,7 @@ export type {
   WatchObserver,
 } from "./api.ts";
 export { AUDIT_EVERY_MS } from "./audit-reads.ts";
+export { compare } from "./differences.ts";
 export type { HoldPolicy } from "./held-events.ts";
 export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions, uniqueCacheName } from "./informer-set.ts";
