@@ -466,6 +466,28 @@ func TestAnOwnQueueHoldsAKeyUntilItsWriteIsInTheStore(t *testing.T) {
 	}
 }
 
+func TestAnOwnQueueCountsAWaitThatItGivesUp(t *testing.T) {
+	p := startProgram(t, clientgo.Settings{DisableWatchRenewal: true})
+	coverage.ClusterBehind(p.config).Writes.Limits.Wait = time.Second
+	store := p.run(clientgo.NewInformer(p.config, p.source(), &corev1.ConfigMap{}, 0, toolscache.Indexers{}))
+	p.create("first")
+	p.expectKeys(store, "first")
+	plain := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
+	queue, handle := clientgo.GateQueue(p.name, p.config, plain, func(ctx context.Context, _ string) error {
+		_, err := p.clientset.CoreV1().ConfigMaps(p.name).Create(ctx, testkit.ConfigMap("child"), metav1.CreateOptions{})
+		return err
+	})
+	defer queue.ShutDown()
+
+	p.hold()
+	p.Must(handle(context.Background(), "shop/owner"))
+	queue.Add("shop/owner")
+	key, _ := queue.Get()
+	queue.Done(key)
+	p.expectKeys(store, "first")
+	p.awaitMetric(1, "stalewatch_stale_sync_timeouts_total", "configmaps", "missing")
+}
+
 func TestAKeyThatAWorkerGivesUpOnLeavesNothingBehind(t *testing.T) {
 	p := startProgram(t, clientgo.Settings{})
 	plain := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
