@@ -102,14 +102,14 @@ build etcd real-components go.etcd.io/etcd/server/v3
 provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
 provide grafana-data "$(sha256sum <"$tools/grafana/package-lock.json" | cut -c1-64)" from_npm grafana-data grafana
 
-kubernetes="$(sed -n 's|^\tk8s.io/kubernetes \(v[0-9.]*\)$|\1|p' "$tools/real-components/go.mod")"
+kubernetes="$(sed -n 's|^require k8s.io/kubernetes \(v[0-9.]*\)$|\1|p' "$tools/kubernetes/go.mod")"
 component=k8s.io/component-base/version
 # Without these variables the API server reports the version v0.0.0-master, which some clients reject.
 stamps="-X $component.gitVersion=$kubernetes -X $component.gitMajor=$(cut -d. -f1 <<<"${kubernetes#v}") -X $component.gitMinor=$(cut -d. -f2 <<<"$kubernetes")"
 stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:00:00Z -X k8s.io/client-go/pkg/version.gitVersion=$kubernetes"
 
 for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
-  build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
+  build "$name" kubernetes "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
 for name in client-go-bench elector fleet-operator gated-peer job-operator racer read-peer resync-peer widget-operator; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
@@ -142,7 +142,7 @@ with_crds() {
   mv "$work/$1" "$bin/$1"
   cd "$OLDPWD"
 }
-# What Flux shares with kube-apiserver keeps its flags, so it is not compiled again.
+# What Flux shares with the peers keeps its flags, so it is not compiled again.
 mapfile -t shared < <(sed -n 's|^\t\([^ ]*\) v.*|-gcflags=\1/...=-dwarf=false|p' "$tools/real-components/go.mod")
 for name in kustomize-controller source-controller; do
   provide "$name" "$(cat "$tools"/flux/go.{mod,sum} | sha256sum | cut -c1-64)" \

@@ -16,7 +16,7 @@ test.each(["README.md", "docs/releases.md"])("%s promises the oldest tested vers
 });
 
 test("docs/evidence.md calls exactly the tested versions tested", () => {
-  const newest = Number(/k8s\.io\/kubernetes v1\.(\d+)/.exec(read("tools/real-components/go.mod"))?.[1]);
+  const newest = Number(/k8s\.io\/kubernetes v1\.(\d+)/.exec(read("tools/kubernetes/go.mod"))?.[1]);
   const rows = read("docs/evidence.md").matchAll(/^\| 1\.(\d+) \|/gm);
   expect(Array.from(rows, ([, minor]) => Number(minor)).toReversed()).toEqual([...tested, newest]);
 });

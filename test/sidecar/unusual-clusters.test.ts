@@ -51,8 +51,8 @@ describe("the version of the API server", () => {
     ["v1.27.0", " is older than 1.29, the oldest tested version"],
     ["v1.29.0", ""],
     ["v1.34.1-eks-113cf36", ""],
-    ["v1.37.0+k3s1", ""],
-    ["v1.38.0-alpha.1", " is newer than 1.37, the newest tested version"],
+    ["v1.38.0+k3s1", ""],
+    ["v1.39.0-alpha.1", " is newer than 1.38, the newest tested version"],
     ["v0.0.0-master", " is an unknown version: Stalewatch needs 1.29 or later"],
     ["nightly", " is an unknown version: Stalewatch needs 1.29 or later"],
   ])("doctor accepts %s", async (version, note) => {

@@ -4,7 +4,7 @@ import { minorOf } from "../../library/kube/index.ts";
 /** The first version that labels the pods of Jobs with `batch.kubernetes.io/job-name`, which selects the pods to cache. */
 const MIN_MINOR = 27;
 /** The supported versions. See docs/releases.md. */
-const TESTED = { oldest: 29, newest: 37 };
+const TESTED = { oldest: 29, newest: 38 };
 
 /** Says whether Stalewatch works with this `gitVersion` of an API server. Only a version that is known to be too old fails. */
 export function examineVersion(gitVersion: string): { ok: boolean; message: string; remedy?: string } {
