@@ -2,7 +2,7 @@
 // Grafana can't hide the ones that are empty without a Stalewatch library.
 import { BUDGET_SECONDS, copyLabel, MISSING_WRITE, PROGRAM, relabel } from "../alerting/index.ts";
 import { CONTROLLER, type PanelQuery, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
-import { highestOf, perMinute, rateOf, withProgram } from "./programs.ts";
+import { highestOf, perMinute, rateOf, shortlistOf, withProgram } from "./programs.ts";
 import { MEASURED_LAG, OWN_LAG } from "./stale-caches.ts";
 
 function small(title: string, width: number, description: string, query: PanelQuery): PanelSpec {
@@ -26,7 +26,7 @@ export const cacheOverview: readonly PanelSpec[] = [
   {
     ...small("Cache lag", 4, "The highest lag of the last 5 minutes, as a lower bound, and the program that has it.", {
       legend: "{{program}}",
-      expr: `topk(1, ${highestOf(OWN_LAG, "", { metric: MISSING_WRITE })}\nor ${relabel(MEASURED_LAG, copyLabel("target", "program"))})`,
+      expr: `topk(1, ${highestOf(shortlistOf(OWN_LAG), "", { metric: MISSING_WRITE })}\nor ${relabel(MEASURED_LAG, copyLabel("target", "program"))})`,
     }),
     unit: "s",
     redFrom: BUDGET_SECONDS,

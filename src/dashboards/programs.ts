@@ -1,6 +1,6 @@
 // Queries that turn the series of processes into one value per program, however often each process is scraped.
 import { INSTANCE, LEADER, LISTED, NAMES, PROGRAM } from "../alerting/index.ts";
-import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec } from "./panels.ts";
+import { CLUSTER, histogramQuantile, MAX_LINES, type PanelQuery, type PanelSpec } from "./panels.ts";
 
 /** Where the names of programs come from. */
 export interface Naming {
@@ -10,6 +10,16 @@ export interface Naming {
   readonly metric?: string;
   /** Whether the recording rule may not know some of these processes. Their scrape job then names them even if the rules are loaded. */
   readonly hasUnnamed?: boolean;
+  /** A few series, whose processes are the only ones that need a name. */
+  readonly among?: string | undefined;
+}
+
+/** Ten times the lines of a graph, so that replicas and processes that aren't shown can't crowd out the others. */
+const SHORTLIST = 10 * MAX_LINES;
+
+/** Keeps the highest series. For a whole fleet, each further operator would cost more than reading the series does. */
+export function shortlistOf(series: string): string {
+  return `topk(${SHORTLIST}, ${series})`;
 }
 
 /**
@@ -17,11 +27,11 @@ export interface Naming {
  * work in a cluster without that rule, where the scrape job stands in for the name.
  */
 export function withProgram(expr: string, naming: Naming = {}): string {
-  const { record = LISTED, metric = "workqueue_adds_total", hasUnnamed = false } = naming;
+  const { record = LISTED, metric = "workqueue_adds_total", hasUnnamed = false, among } = naming;
   const unnamed = hasUnnamed ? INSTANCE : "cluster";
   return `(${expr})
-  * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${record}{${CLUSTER}}
-    or label_replace(${metric}{${CLUSTER}}, "program", "$1", "job", "(.*)") unless on (${unnamed}) ${NAMES}{${CLUSTER}}) ^ 0`;
+  * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${record}{${CLUSTER}}${among ? ` and on (instance) ${among}` : ""}
+    or label_join(${metric}{${CLUSTER}} unless on (${unnamed}) ${NAMES}{${CLUSTER}}, "program", "", "job")) ^ 0`;
 }
 
 export function exceptStandbys(series: string): string {

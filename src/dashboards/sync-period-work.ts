@@ -2,11 +2,11 @@
 import { DEFAULT_MAX_WAIT_SECONDS } from "../library/tuning/index.ts";
 import { INSTANCE, queueAsController, withLabel, WORKERS } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
-import { highestOf, meanOf, rateOf } from "./programs.ts";
+import { highestOf, meanOf, rateOf, shortlistOf } from "./programs.ts";
 import { QUEUE, WAIT } from "./queues.ts";
 
-/** Divides seconds of work per second by the controller's workers. */
-export function shareOfWorkers(work: string): string {
+/** Divides each cause's seconds of work per second by the controller's workers. */
+function shareOfWorkers(work: string): string {
   return `(${work})\n  / on (${INSTANCE}, controller) group_left () max by (${INSTANCE}, controller) (${WORKERS}{${CLUSTER}})`;
 }
 
@@ -89,20 +89,26 @@ export const workByCause: PanelSpec = {
 };
 
 const CHANGES = 'cause="change"';
+const CHANGE_WAITING = shortlistOf(rateOf("stalewatch_work_wait_seconds_total", `${CONTROLLER}, ${CHANGES}`));
 /** 0 while no change arrives. */
-const CHANGE_WAITS = `${rateOf("stalewatch_work_wait_seconds_total", `${CONTROLLER}, ${CHANGES}`)} / clamp_min(${rateOf(RECONCILES, `${CLUSTER}, ${CHANGES}`)}, 1e-9)`;
+const CHANGE_WAITS = `${CHANGE_WAITING} / clamp_min(${rateOf(RECONCILES, `${CLUSTER}, ${CHANGES}`)}, 1e-9)`;
 
-export const QUEUE_WAITS: string = highestOf(queueAsController(meanOf(WAIT, QUEUE)), "controller");
+const WAITING = shortlistOf(rateOf(`${WAIT}_sum`, QUEUE));
+/** The comparison drops the queues that have handed out nothing. */
+const WAITS_OF_QUEUES = queueAsController(`${WAITING} / ${rateOf(`${WAIT}_count`, CLUSTER)} < Inf`);
 
 export const waitForWorker: PanelSpec = {
   type: "graph",
   title: "Wait for a worker",
   hasProgramLast: true,
   description:
-    "Mean time that objects spend in the queue, in the slowest controllers. A Stalewatch library adds a line for changes alone, without resyncs and requeues, which stalewatch tune aims to keep under 30 seconds. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
+    "Mean time that objects spend in the queue, in the slowest of the 100 queues with the most waiting. A Stalewatch library adds a line for changes alone, without resyncs and requeues, which stalewatch tune aims to keep under 30 seconds. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
   unit: "s",
   width: 12,
   redFrom: DEFAULT_MAX_WAIT_SECONDS,
   noValue: "Nothing was reconciled, or Prometheus has no work queue metrics",
-  queries: [{ expr: QUEUE_WAITS }, { name: "changes", expr: highestOf(CHANGE_WAITS, "controller") }],
+  queries: [
+    { expr: highestOf(WAITS_OF_QUEUES, "controller", { among: WAITING }) },
+    { name: "changes", expr: highestOf(CHANGE_WAITS, "controller", { among: CHANGE_WAITING }) },
+  ],
 };

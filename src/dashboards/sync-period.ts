@@ -10,9 +10,9 @@ import {
   PER_MINUTE,
   PROCESS,
 } from "./panels.ts";
-import { exceptStandbys, highestOf, perMinute, rateOf, totalOf } from "./programs.ts";
-import { QUEUE } from "./queues.ts";
-import { QUEUE_WAITS, shareOfWorkers, waitForWorker, withoutWorkers, workByCause } from "./sync-period-work.ts";
+import { exceptStandbys, highestOf, meanOf, perMinute, rateOf, shortlistOf, totalOf } from "./programs.ts";
+import { QUEUE, WAIT } from "./queues.ts";
+import { waitForWorker, withoutWorkers, workByCause } from "./sync-period-work.ts";
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
@@ -59,13 +59,16 @@ function depthOf(series: string): string {
 const DEPTH = `workqueue_depth{${QUEUE}}`;
 const PEAK_DEPTH = `max_over_time(${DEPTH}[$__rate_interval])`;
 
+const LONG_RUNNING = `workqueue_longest_running_processor_seconds{${CLUSTER}} > 60`;
 /** The histogram counts a reconcile only when it ends. At least this many have not ended, one of them for a minute. */
-const HANGING = `workqueue_unfinished_work_seconds{${QUEUE}} / (workqueue_longest_running_processor_seconds{${CLUSTER}} > 60)`;
+const HANGING = `workqueue_unfinished_work_seconds{${QUEUE}} / (${LONG_RUNNING})`;
 const FINISHED = rateOf("workqueue_work_duration_seconds_sum", QUEUE);
 
 /** The share of busy workers, in programs that export their number and in those that don't. */
-function busy(work: string): readonly string[] {
-  return [shareOfWorkers, withoutWorkers].map((shareOf) => perController(shareOf(queueAsController(work))));
+function busy(work: string, among?: string): readonly string[] {
+  const perWorker = `max by (${INSTANCE}, controller) (${queueAsController(work)})
+  / on (${INSTANCE}, controller) group_right ${WORKERS}{${CLUSTER}}`;
+  return [perWorker, queueAsController(withoutWorkers(work))].map((share) => highestOf(share, "controller", { among }));
 }
 
 /** A process doesn't count its requests by controller, so each of its controllers gets them all. */
@@ -97,8 +100,8 @@ const controllers: PanelSpec = {
   queries: [
     { name: "Recommended", expr: perController(gauge(RECOMMENDED)) },
     { name: "Period", expr: perController(gauge(PERIOD)) },
-    { name: "Wait", expr: QUEUE_WAITS },
-    ...[FINISHED, HANGING].flatMap(busy).map((expr) => ({ name: "Busy", expr })),
+    { name: "Wait", expr: perController(queueAsController(meanOf(WAIT, QUEUE))) },
+    ...[...busy(FINISHED), ...busy(HANGING)].map((expr) => ({ name: "Busy", expr })),
     { name: "Reconciles", expr: `60 * ${perController(queueRate("workqueue_work_duration_seconds_count"))}` },
     { name: "API calls", expr: `60 * ${perController(API_CALLS)}` },
   ],
@@ -159,16 +162,21 @@ function mostFrequent(rates: string, by: string = "controller"): string {
   return `${perMinute(rates, by)} > 0`;
 }
 
+const BUSIEST = shortlistOf(FINISHED);
+
 const busyWorkers: PanelSpec = {
   type: "graph",
   title: "Busy workers",
   width: 12,
   hasProgramLast: true,
   description:
-    "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
+    "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker. The graph chooses among the 100 queues with the most work, while the table has them all.",
   unit: "percentunit",
   noValue: NO_QUEUES,
-  queries: [...busy(FINISHED).map((expr) => ({ expr })), ...busy(HANGING).map((expr) => ({ name: "stuck", expr }))],
+  queries: [
+    ...busy(BUSIEST, BUSIEST).map((expr) => ({ expr })),
+    ...busy(HANGING, LONG_RUNNING).map((expr) => ({ name: "stuck", expr })),
+  ],
 };
 
 export const syncPeriodDashboard: DashboardSpec = {
