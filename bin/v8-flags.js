@@ -1,5 +1,6 @@
 const LARGE_HEAP_BYTES = 48 * 2 ** 20;
 const HEAP_INTERVAL_MS = 10_000;
+const COMPACTION_DELAY_MS = 600_000;
 const USUAL_MODULES = ["child_process", "crypto", "https", "zlib"];
 /** What undici loads besides. Only `wait` is certain to need it, and so short that compiling these modules would matter. */
 const UNDICI_MODULES = ["assert", "dns", "fs/promises", "http2", "perf_hooks", "stream/web", "tty", "worker_threads"];
@@ -26,6 +27,8 @@ export function configureV8(command) {
   setFlagsFromString("--liftoff-only --no-wasm-tier-up --no-wasm-dynamic-tiering");
   // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
   setFlagsFromString("--semi-space-growth-factor=1");
+  // The young generation is so small that waking other threads to collect it costs more than they save.
+  setFlagsFromString("--no-parallel-scavenge");
   // V8 would let the heap grow by 30 % or more during a list, and then mark all caches again after each few megabytes.
   setFlagsFromString("--heap-growing-percent=20");
   // V8 fixes the maximum at its start. Without this option, the young generation could grow to 128 MiB.
@@ -43,6 +46,8 @@ function growWithCaches() {
   const timer = setInterval(() => {
     if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
     setFlagsFromString("--semi-space-growth-factor=2");
+    // V8 takes a pause in the events for an idle process, compacts all caches, and shrinks the young generation again.
+    setFlagsFromString(`--memory-reducer-delay-ms=${COMPACTION_DELAY_MS}`);
     clearInterval(timer);
   }, HEAP_INTERVAL_MS).unref();
 }
