@@ -53,7 +53,10 @@ const SLOWEST = [
   "long/packages/status-page-states",
   "long/packages/package-sources",
   "alerting/rules/rules",
+  "jobs/alerts/lasting-failures",
   "testing/find-races",
+  "tune/closed-loop",
+  "alerting/rules/identity",
   "cli/sources/sources",
   "cli/planted-secrets",
   "docs/runtime-guide",
@@ -67,6 +70,12 @@ const SLOWEST = [
   "cli/commands/run",
   "demo/demo",
   "field/reports",
+  "jobs/alerts/failure-patterns",
+  "cli/wait/wait",
+  "controllers/judge",
+  "alerting/rules/api-server-faults",
+  "jobs/state/state-config-map",
+  "alerting/rules/programs",
 ];
 
 function rankOf({ moduleId }: TestSpecification): number {

@@ -20,7 +20,7 @@ const PLATFORMS = ["linux-amd64", "linux-arm64", "darwin-arm64"];
 function script(name, ...args) {
   return spawnSync(process.execPath, [`scripts/release/${name}.ts`, ...args], {
     cwd: root,
-    env: { PATH: "" },
+    env: { PATH: "", NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
     encoding: "utf8",
   });
 }

@@ -443,6 +443,14 @@ it("a Job is unknown while its finding waits for Events", async () => {
   addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
   await cluster.settle({ advance: 1_000 });
   expect(await report()).toMatchObject({ findings: [], healthy: 0, counts: { unknown: 1 } });
+  // The command waits for most of its timeout. Let that pass for the command alone, so the Events stay late.
+  let waitedMs = 0;
+  vi.spyOn(systemClock, "monotonic").mockImplementation(() => waitedMs);
+  vi.spyOn(systemClock, "setTimer").mockImplementation((run, delayMs) => {
+    waitedMs += delayMs;
+    const immediate = setImmediate(run);
+    return { cancel: () => clearImmediate(immediate) };
+  });
   expect(await jobs(`--sidecar=${sidecar.urls.status}`)).toMatchObject({
     err: expect.stringContaining("Job default/a is still being evaluated") as string,
   });
