@@ -85,12 +85,14 @@ export const SLOW_FILES: readonly string[] = [
 
   // Many objects, or long virtual times
   "cli/outage",
+  "cli/wait/wait",
   "controllers/causes/shared-failure-alert",
   "controllers/failing/failing-objects",
   "controllers/followed/write-loops",
   "jobs/evaluation/many-pending-pods",
   "jobs/evaluation/healthy-jobs",
   "library/cache/idle-costs",
+  "library/controller/consistency/own-cache-state",
   "lag/cache-feed",
   "lag/head-table",
   "jobs/cronjobs/cronjobs",
@@ -112,6 +114,8 @@ export const SLOW_FILES: readonly string[] = [
   "cluster/sources/recording/recorded-digests",
   "lag/targets/stale-state",
   "testing/find-races",
+  "race/trial/report/coverage",
+  "tune/outcomes",
 ].map(pathOf);
 
 function pathOf(name: string): string {

@@ -71,7 +71,6 @@ const SLOWEST = [
   "demo/demo",
   "field/reports",
   "jobs/alerts/failure-patterns",
-  "cli/wait/wait",
   "controllers/judge",
   "alerting/rules/api-server-faults",
   "jobs/state/state-config-map",

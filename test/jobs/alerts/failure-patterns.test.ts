@@ -8,16 +8,16 @@ import { cluster, exporter, inTurn, play, restart, run, stateDir, useExporter, w
 useExporter();
 
 it.each([
-    ["stays quiet if it fails now and then", "..x...xx....x..x...x.x..", "------------------------"],
-    ["alerts once if most runs fail", "..xxx.xxx.xxx.xxx.x.", "--------------!!!!!!"],
-    ["alerts at once if the outage goes on after a success", "..xxxxxxx.x.x", "------!!!-!!!"],
+  ["stays quiet if it fails now and then", "..x...xx....x..x...x.x..", "------------------------"],
+  ["alerts once if most runs fail", "..xxx.xxx.xxx.xxx.x.", "--------------!!!!!!"],
+  ["alerts at once if the outage goes on after a success", "..xxxxxxx.x.x", "------!!!-!!!"],
 ])("frequent work %s", async (_, results, expected) => {
   expect(await play(results)).toBe(expected);
 });
 
 it.each([
-    ["alert about the one that keeps failing, until it succeeds", "....x..x....", "-------!!!--"],
-    ["stay quiet if each fails once", "....x...x...x..", "---------------"],
+  ["alert about the one that keeps failing, until it succeeds", "....x..x....", "-------!!!--"],
+  ["stay quiet if each fails once", "....x...x...x..", "---------------"],
 ])("sites that are backed up in turn %s", async (_, results, expected) => {
   expect(await play(results, inTurn)).toBe(expected);
 });
@@ -25,7 +25,7 @@ it.each([
 describe("Jobs whose last word may be random", () => {
   const labels = { "app.kubernetes.io/managed-by": "Helm" };
 
-  it.each([
+  it.each<[string, [string, string], [string, string], boolean]>([
     ["are different work if their specs differ", ["app-users", "a"], ["app-roles", "b"], true],
     ["are the same work if they only have an image", ["app-kqeua", ""], ["app-zoilw", ""], false],
     ["are different from a Job with a revision", ["app-users", "a"], ["app-12", "b"], true],
@@ -47,11 +47,11 @@ describe("Jobs whose last word may be random", () => {
   ])("%s", async (_, site, alerts) => {
     await run({ fails: true, site: "a", metadata: { name: "app-users", labels } });
     await restart(() => {
-    const file = `${stateDir}/observed-states.json`;
-    const saved = JSON.parse(readFileSync(file, "utf8"), (_key, value) =>
-      value?.likeness ? { ...value, likeness: undefined, subject: undefined, wordInput: value.inputs.input } : value,
-    );
-    writeFileSync(file, JSON.stringify(saved));
+      const file = `${stateDir}/observed-states.json`;
+      const saved = JSON.parse(readFileSync(file, "utf8"), (_key, value) =>
+        value?.likeness ? { ...value, likeness: undefined, subject: undefined, wordInput: value.inputs.input } : value,
+      );
+      writeFileSync(file, JSON.stringify(saved));
     });
     expect(await run({ fails: false, site, metadata: { name: "app-roles", labels } })).toBe(alerts);
   });
@@ -101,6 +101,12 @@ it.each([
   expect(await exporter.scrape()).toMatch(/subject="Job default\/scan-report-5947f76cc4 [^"]*=checkout/);
 });
 
+const worksOfAlerts = async () =>
+  Array.from(
+    (await exporter.scrape()).matchAll(/^stalewatch_finding_alert_since.*/gm),
+    ([line]) => /work_name="(.*?)"/.exec(line)?.[1] ?? "",
+  );
+
 describe("eight subjects of one tool", () => {
   it.each([
     ["share an alert after the first, if all run out of memory", "OOMKilled", ["target=app-0", ""]],
@@ -110,11 +116,6 @@ describe("eight subjects of one tool", () => {
       [0, 1, 2, 3, 4, 5, 6, 7].map((n) => `target=app-${n}`),
     ],
   ])("%s", async (_, reason, works) => {
-    const worksOfAlerts = async () =>
-      Array.from(
-        (await exporter.scrape()).matchAll(/^stalewatch_finding_alert_since.*/gm),
-        ([line]) => /work_name="(.*?)"/.exec(line)?.[1] ?? "",
-      );
     for (let index = 0; index < 8; index++) {
       const metadata = { name: `scan-${index}3fa9c01d`, labels: { target: `app-${index}` } };
       const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(cluster.clock.now()) }];

@@ -2,10 +2,22 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/cluster/findings/index.ts";
-import { resources } from "../../../src/library/kube/index.ts";
+import { type Job, resources } from "../../../src/library/kube/index.ts";
 import { MINUTE } from "../../sidecar/stories/workloads.ts";
 import { addJob, addPod } from "../rig.ts";
-import { cluster, exporter, hasAlert, inTurn, play, restart, run, type Run, stateDir, useExporter, wait } from "./runs.ts";
+import {
+  cluster,
+  exporter,
+  hasAlert,
+  inTurn,
+  play,
+  restart,
+  run,
+  type Run,
+  stateDir,
+  useExporter,
+  wait,
+} from "./runs.ts";
 
 useExporter();
 
@@ -42,7 +54,8 @@ describe("frequent work", () => {
   });
 });
 
-const byCreation = (a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp);
+const byCreation = (a: Job, b: Job) =>
+  Date.parse(a.metadata.creationTimestamp!) - Date.parse(b.metadata.creationTimestamp!);
 const unique = () => `run-${cluster.clock.now()}`;
 const uuid = (index: number) => `0f8fad5b-d9cb-469f-a165-7086772895${index % 3}e`;
 
@@ -78,9 +91,9 @@ describe("sites that are backed up in turn", () => {
   it("keep their alert after a restart, although the earlier runs are gone", async () => {
     await play("....x..x.", inTurn);
     await restart(() => {
-    for (const { metadata } of cluster.objects.list(resources.jobs).toSorted(byCreation).slice(0, 7)) {
-      cluster.objects.delete(resources.jobs, metadata.name);
-    }
+      for (const { metadata } of cluster.objects.list(resources.jobs).toSorted(byCreation).slice(0, 7)) {
+        cluster.objects.delete(resources.jobs, metadata.name);
+      }
     });
     expect(await play(".x.", inTurn)).toBe("!!!");
   });
@@ -154,14 +167,13 @@ describe("Jobs whose last word may be random", () => {
   it("are different hooks of one phase once the same name has failed again", async () => {
     const names = ["app-users", "app-roles"];
     const settings = (index: number) => ({
-      site: names[index % 2],
+      site: names[index % 2]!,
       metadata: hook(names[index % 2]!, "pre-upgrade"),
       deletedAfter: 1,
       pause: 60,
     });
     expect(await play("x.x.x..", (index) => settings(index + 1))).toBe("!-!!!!-");
   });
-
 });
 
 describe("a CronJob that replaces its runs", () => {
@@ -221,4 +233,3 @@ it.each([
   await wait(2);
   expect(/^stalewatch_finding_alert_since.*eviction-loop/m.test(await exporter.scrape())).toBe(alerts);
 });
-

@@ -13,16 +13,16 @@ export let stateDir: string;
 
 /** Gives each test of the file its own cluster and exporter. */
 export function useExporter(): void {
-beforeEach(async () => {
-  cluster = await EmbeddedCluster.start();
-  stateDir = folderOf({});
-  exporter = startExporter(cluster, [], stateDir);
-  await wait(1);
-});
-afterEach(async () => {
-  await exporter.stop();
-  await cluster[Symbol.asyncDispose]();
-});
+  beforeEach(async () => {
+    cluster = await EmbeddedCluster.start();
+    stateDir = folderOf({});
+    exporter = startExporter(cluster, [], stateDir);
+    await wait(1);
+  });
+  afterEach(async () => {
+    await exporter.stop();
+    await cluster[Symbol.asyncDispose]();
+  });
 }
 
 export async function wait(minutes: number): Promise<void> {
@@ -48,7 +48,14 @@ export interface Run {
 }
 
 /** Adds a Job that has just finished, and returns whether there's an alert when the next one is due. */
-export async function run({ fails, site, init, metadata = { generateName: "sync-" }, deletedAfter, pause = 5 }: Run): Promise<boolean> {
+export async function run({
+  fails,
+  site,
+  init,
+  metadata = { generateName: "sync-" },
+  deletedAfter,
+  pause = 5,
+}: Run): Promise<boolean> {
   const containers = [{ name: "main", image: "work", env: site ? [{ name: "SITE", value: site }] : [] }];
   const initContainers = init ? [{ name: "first", image: "work", args: [init] }] : [];
   const lastTransitionTime = rfc3339(cluster.clock.now());
