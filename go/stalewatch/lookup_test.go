@@ -210,16 +210,14 @@ func TestAReadAsksForTheListItselfEvenIfTheCacheIsLate(t *testing.T) {
 func TestAnEventInTimeSavesTheList(t *testing.T) {
 	t.Parallel()
 	lookups := &lookupLog{}
-	with := existing(pod())
+	with := existing(scheduledPod())
 	with.wrap = lookups.wrap
 	o := start(t, with)
 	lookups.count.Store(0)
 	o.write(func(ctx context.Context) error { return evict(nil)(ctx, o) })
 	o.expectRun()
-	// An eviction makes two events, and the first one is enough.
-	if names := o.names(context.Background(), &corev1.PodList{}); names != "" && names != "a†" {
-		t.Errorf("a List returns %q", names)
-	}
+	// No kubelet removes the pod, so the event that marks it as deleted has to be enough.
+	o.expectNames("a†", &corev1.PodList{})
 	if lookups.count.Load() != 0 {
 		t.Error("it has listed")
 	}

@@ -167,7 +167,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
       expect(stdout, stderr).not.toBe("");
       const caches = (JSON.parse(stdout) as CachesReport).caches.filter(({ target }) => target === "reports");
       expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state])), stdout).toEqual({
-        jobs: expect.stringMatching(/^(lagging|stalled)$/),
+        jobs: "lagging",
         reports: "fresh",
       });
       return true;

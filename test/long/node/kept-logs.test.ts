@@ -77,10 +77,10 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
       await eventually("the state is saved", () => saved().includes("ttl-zero"), PATIENCE);
       const traces = JSON.stringify(await jaeger.spans("stalewatch"));
       // Alerts take their labels and texts from the metrics.
-      for (const text of [await sidecar.metrics(), traces, sidecar.log, saved()]) {
-        expect(text).toMatch(/ttl-zero|Watching cluster/);
-        expect(text).not.toContain(MARKER);
-      }
+      const exported = [await sidecar.metrics(), traces, saved()];
+      for (const text of exported) expect(text).toContain("ttl-zero");
+      expect(sidecar.log).toContain("Watching cluster");
+      for (const text of [...exported, sidecar.log]) expect(text).not.toContain(MARKER);
     },
   );
 });

@@ -142,9 +142,10 @@ const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]
 
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
+  const capitalized = state.replaceAll(/\b[a-z]/g, (letter) => letter.toUpperCase());
   return {
     [PROBLEMS]: `Cache ${state} | kube-controller-manager( | WORD)? | pods cache: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
-    "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
+    "All stale caches": `${capitalized} | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
 }
