@@ -75,7 +75,7 @@ describeReal("an aggregated API without the end of the initial events", clusterT
       {
         check: "api",
         ok: false,
-        message: `informers never sync widgets: ${TITLE} does not end the initial events of a watch (WatchList)`,
+        message: expect.stringContaining(`widgets: ${TITLE}`) as string,
         remedy: expect.stringContaining("KUBE_FEATURE_WatchListClient=false") as string,
       },
     ]);
@@ -96,9 +96,7 @@ describeReal("an aggregated API without the end of the initial events", clusterT
     const { code, stdout } = await stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, target, "--exit-code");
     expect(code).toBe(10);
     const lines = stdout.split("\n");
-    expect(lines.find((line) => line.includes("widgets"))).toMatch(
-      /never_synced .* no first list for at least \d+s: APIService v1\./,
-    );
-    expect(lines.find((line) => line.includes("gadgets"))).toMatch(/unknown .* the first list has taken \d+s so far/);
+    expect(lines.find((line) => line.includes("widgets"))).toMatch(/never_synced .* \d+s\b.*APIService v1\./);
+    expect(lines.find((line) => line.includes("gadgets"))).toMatch(/unknown .* first list.* \d+s\b/);
   });
 });

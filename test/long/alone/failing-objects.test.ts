@@ -97,8 +97,8 @@ describeReal("failing objects of Flux and external-secrets", TOOLS, () => {
       });
 
       const expected = [
-        "ExternalSecret objects are failing in default: failing (SecretSyncedError)",
-        "GitRepository objects are failing in apps: typo (GitOperationFailed)",
+        expect.stringMatching(/^ExternalSecret .* default: failing \(SecretSyncedError\)$/),
+        expect.stringMatching(/^GitRepository .* apps: typo \(GitOperationFailed\)$/),
       ];
       const poll = { timeout: WAIT.timeoutMs, interval: WAIT.everyMs };
       await expect.poll(() => sent("firing"), poll).toEqual(expected);

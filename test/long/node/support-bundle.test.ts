@@ -8,7 +8,7 @@ import { run } from "../../real/chart/tools.ts";
 import { eventually, requireTool, stalewatch } from "../../real/harness/index.ts";
 import { useNode } from "../../real/harness/node/index.ts";
 import { failing } from "../../real/node/faults/failing.ts";
-import type { Fault } from "../../real/node/faults/fault.ts";
+import { type Fault, hasIds } from "../../real/node/faults/fault.ts";
 import { notStarting } from "../../real/node/faults/not-starting.ts";
 import { cause } from "../../real/node/faults/suite.ts";
 import { NodeNamespace } from "../../real/node/node-namespace.ts";
@@ -42,7 +42,10 @@ function textsIn({ check, state, message, evidence, next }: Finding): string[] {
 
 function findingOf(fault: Fault, { findings }: JobsReport): Finding | undefined {
   return findings.find(
-    (finding) => finding.object.namespace === fault.name && textsIn(finding).some((text) => fault.report?.test(text)),
+    (finding) =>
+      finding.object.namespace === fault.name &&
+      hasIds(fault, finding) &&
+      textsIn(finding).some((text) => fault.report?.test(text)),
   );
 }
 

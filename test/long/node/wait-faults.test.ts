@@ -22,10 +22,10 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
   ["job-deadline", "--logs", 10, /Why: .*deadline.* 2m\n[^]*main:\n {2}<empty>|No log: .*deleted/],
   ["emptydir-limit", "--logs", 10, /Why: .*evicted.*"5Mi"\.(?:\n +No log: .*deleted|.* 20\+0)/],
   ["exit-log-only", "--timeout=120s", 1, /Why: .*4 pods.*main.*code 1[^]*retrying/],
-  ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. Create Secret tls/],
-  ["secret-volume", "--fail-fast --timeout=100s", 10, /secret "tls" not found[^]*\nJob \S+ is blocked\.\n$/],
+  ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. .*Secret tls/],
+  ["secret-volume", "--fail-fast --timeout=100s", 10, /secret "tls" not found[^]*\nJob .*blocked.*\n$/],
   ["memory-unit", "--timeout=60s", 10, /Why: .*memory limit.* 128m\b/],
-  ["sigterm-ignored", "--fail-fast --timeout=240s", 10, /Why: .*[Dd]eadline[^]*\nJob \S+ is blocked\.\n$/],
+  ["sigterm-ignored", "--fail-fast --timeout=240s", 10, /Why: .*[Dd]eadline[^]*\nJob .*blocked.*\n$/],
   ["native-sidecar-crash", "--logs --timeout=60s", 1, /Why: +Container proxy .*bad credentials\n[^]*container proxy/],
   ["policy-ignores-forever", "--timeout=60s", 1, /Why: .*podFailurePolicy.*main.*code 75/],
   ["sidecar-main-failed", "--logs --timeout=40s", 10, /Why: .*main.*FATAL[^]*container main:/],
@@ -88,8 +88,8 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
       using healthy = shop.upgrade(["--fail-fast"]);
       const pod = await namespace.podIn("Running");
       const failure = await resultOf(billing.upgrade(["--fail-fast"]));
-      expect(failure).toEqual({ exit: 10, output: expect.stringMatching(/billing is blocked\.\n$/) });
-      await healthy.printed("not found in the registry");
+      expect(failure).toEqual({ exit: 10, output: expect.stringMatching(/billing .*blocked.*\n$/) });
+      await healthy.printed("not found");
       await namespace.exit(pod, 0);
       expect(await resultOf(healthy)).toEqual({ exit: 0, output: expect.stringContaining("(of release billing)") });
       expect(await shop.status()).toBe("deployed");

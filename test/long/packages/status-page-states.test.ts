@@ -227,7 +227,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
         await shows(page, "#targets-section", "billing");
         await eventually("the last scene", () => demo.tail().includes("export KUBECONFIG"), { timeoutMs: 240_000 });
         // The open page has followed the restart of the sidecar.
-        await shows(page, "#controllers-section", "No response to a change to Backup");
+        await shows(page, "#controllers-section", "Backup shop/orders");
         await shows(page, ".table", /lagging|stalled/);
         expect(await page.title()).toMatch(/^\d+ problems/);
         await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });

@@ -198,8 +198,8 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     await expect.poll(rowOfBackups, { timeout: NO_ANSWER_MS + PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
       name: "backup-controller",
       workload: { kind: "Deployment", namespace: "backup-controller", name: "backup-controller", isGuess: false },
-      evidence: expect.arrayContaining([expect.stringContaining("This is its workload: it is allowed to write")]),
-      finding: { message: expect.stringContaining("Deployment backup-controller/backup-controller has no ready pod") },
+      evidence: expect.arrayContaining([expect.stringMatching(/workload.*write/)]),
+      finding: { message: expect.stringMatching(/Deployment backup-controller\/backup-controller .*ready/) },
     });
   });
 

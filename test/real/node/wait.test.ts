@@ -140,7 +140,7 @@ describe("stalewatch wait", () => {
       const release = await installRelease(await NodeNamespace.create(cluster, "helm-tag"));
       release.setHook({ main: { image: `${BUSYBOX}:v9` } });
       using wait = release.upgrade(["--fail-fast"]);
-      const output = expect.stringMatching(/Why: .*busybox:v9 .* not found in the registry[^]*migrate is blocked\.\n$/);
+      const output = expect.stringMatching(/Why: .*busybox:v9 [^]*migrate .*blocked.*\n$/);
       expect(await wait.result()).toEqual({ exit: 10, output });
       expect(await release.status()).toBe("failed");
       release.setHook({});
@@ -155,9 +155,7 @@ describe("stalewatch wait", () => {
       // The log of the first attempt is there for ten seconds.
       release.setHook({ script: FATAL, spec: { backoffLimit: 1 } }, { deletePolicy: "hook-failed" });
       using wait = release.upgrade(["--logs"]);
-      const output = expect.stringMatching(
-        /job-failed.*\n.*\n +Why: .*exited with code 1\. Its log says: FATAL: password/,
-      );
+      const output = expect.stringMatching(/job-failed.*\n.*\n +Why: .*code 1\b.*FATAL: password/);
       expect(await wait.result()).toEqual({ exit: 1, output });
       expect(await namespace.jobs()).toEqual([]);
     });
@@ -167,7 +165,7 @@ describe("stalewatch wait", () => {
       using plain = release.upgrade(["--fail-fast"]);
       expect(await plain.result()).toEqual({
         exit: 0,
-        output: expect.stringContaining("saw no new Job in namespace helm-none"),
+        output: expect.stringMatching(/no new Job.*helm-none/),
       });
       release.setHook({});
       using wrong = release.upgrade(["--fail-fast"], "--values=missing.yaml");

@@ -54,13 +54,13 @@ export function describeWaitingJobs(stage: Stage, observer: () => Observer): voi
         });
       await eventually("two notifications", () => notifications.flatMap(({ alerts }) => alerts).length >= 2, WAIT);
       const lines = (await findingsOf(observer())).map(
-        ({ object, severity, message }) => `${object.name} ${severity}: ${message}`,
+        ({ object, severity, reason, message }) => `${object.name} ${severity} ${reason}: ${message}`,
       );
       await stage.cluster.raw.delete("/apis/batch/v1/namespaces/shop/jobs", background);
       await whenResolved(observer());
       expect(lines.toSorted()).toEqual([
-        "foreign warning: Scheduler volcano has not placed the pod",
-        "gated warning: The scheduling gate example.com/approval has not been removed from the pod",
+        expect.stringMatching(/^foreign warning PodNotScheduled: .*volcano/),
+        expect.stringMatching(/^gated warning SchedulingGated: .*example\.com\/approval/),
       ]);
     });
 

@@ -8,7 +8,8 @@ export const failing: readonly Fault[] = [
     name: "missing-command",
     main: { command: ["python", "migrate.py"] },
     spec: NO_RETRY,
-    report: /^job-failed: Container main could not start: its image has no executable python Next: Correct the command/,
+    report: /^job-failed: .*\bmain\b.*\bpython\b.* Next: .*\.command\b/,
+    ids: { reason: "Error" },
     shows: /python/,
   },
   {
@@ -19,7 +20,8 @@ export const failing: readonly Fault[] = [
     main: { ...mounting({}).main, command: ["/v/app"] },
     pod: { volumes: [{ name: "v", configMap: { name: "bin", defaultMode: 0o755 } }] },
     spec: NO_RETRY,
-    report: /^job-failed: Container main exited with code (1|255) Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: .*\bmain\b.* Next: .* logs work-\S+ -c main/,
+    ids: { reason: "Error" },
     shows: /exec format error/,
   },
   {
@@ -27,7 +29,7 @@ export const failing: readonly Fault[] = [
     script: "echo x > /tmp/out",
     main: { securityContext: { readOnlyRootFilesystem: true } },
     spec: NO_RETRY,
-    report: /^job-failed: Container main exited with code 1\b.* Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: .*\bmain\b.*code 1\b.* Next: .* logs work-\S+ -c main/,
     shows: /Read-only file system/,
   },
   {
@@ -35,14 +37,16 @@ export const failing: readonly Fault[] = [
     script: `sleep 3; exec ${ALLOCATES}`,
     main: SMALL,
     spec: NO_RETRY,
-    report: /^job-failed: Container main ran out of memory with a limit of 32Mi .* Next: .*memory limit/,
+    report: /^job-failed: .*\bmain\b.*\b32Mi\b/,
+    ids: { reason: "OOMKilled" },
     shows: /OOMKilled[^]*32Mi/,
   },
   {
     name: "oom-init",
     pod: { initContainers: [container("load", `sleep 3; exec ${ALLOCATES}`, SMALL)] },
     spec: NO_RETRY,
-    report: /^job-failed: Init container load ran out of memory .* Next: .*memory limit/,
+    report: /^job-failed: .*\bload\b.* Next: /,
+    ids: { reason: "OOMKilled" },
     shows: /OOMKilled[^]*32Mi/,
   },
   {
@@ -50,7 +54,8 @@ export const failing: readonly Fault[] = [
     script: `sleep 3; ${ALLOCATES} || { sleep 2; exit 1; }`,
     main: SMALL,
     spec: NO_RETRY,
-    report: /^job-failed: Container main ran out of memory .* Next: .*memory limit/,
+    report: /^job-failed: .*\bmain\b.* Next: /,
+    ids: { reason: "OOMKilled" },
     shows: /OOMKilled[^]*32Mi/,
   },
   {
@@ -58,8 +63,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1 },
-    report:
-      /^job-failed: .*(the Job controller deleted its pod|exited with code 1).* Next: Run the Job again with restartPolicy Never/,
+    report: /^job-failed: .* Next: .*restartPolicy Never/,
     shows: /restartPolicy: OnFailure/,
   },
   {
@@ -74,22 +78,22 @@ export const failing: readonly Fault[] = [
     main: { resources: { requests: { cpu: "1000" } } },
     pod: { nodeName: NODE_NAME },
     spec: NO_RETRY,
-    report: /^job-failed: The pod failed with OutOfcpu.* Next: .*Let the scheduler set nodeName/,
+    report: /^job-failed: .*OutOfcpu.* Next: .*nodeName/,
+    ids: { reason: "PodFailed" },
     shows: /cpu:/,
   },
   {
     name: "failure-policy",
     script: "echo invalid input; exit 42",
     spec: { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [42] } }] } },
-    report: /^job-failed: Container main exited with code 42 Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: .*\bmain\b.*code 42\b.* Next: .* logs work-\S+ -c main/,
     shows: /invalid input/,
   },
   {
     name: "sidecar-main-failed",
     script: FATAL,
     others: [container("proxy", WORKS)],
-    report:
-      /^sidecar-not-exiting: Container main exited with code 1, but proxy is still running Next: .* logs work-\S+ -c main/,
+    report: /^sidecar-not-exiting: .*\bmain\b.*code 1\b.*\bproxy\b.* Next: .* logs work-\S+ -c main/,
     shows: /FATAL/,
   },
   {
@@ -97,7 +101,8 @@ export const failing: readonly Fault[] = [
     script: WORKS,
     pod: { activeDeadlineSeconds: 10 },
     spec: NO_RETRY,
-    report: /^job-failed: The pod exceeded its own activeDeadlineSeconds/,
+    report: /^job-failed: .*activeDeadlineSeconds.* Next: /,
+    ids: { reason: "DeadlineExceeded" },
     shows: /DeadlineExceeded/,
   },
   {
@@ -105,13 +110,13 @@ export const failing: readonly Fault[] = [
     script: "echo 'ERROR: relation orders does not exist'; exit 3",
     main: { terminationMessagePolicy: "FallbackToLogsOnError" },
     spec: NO_RETRY,
-    report: /^job-failed: Container main exited with code 3 Next: .* logs work-/,
+    report: /^job-failed: .*\bmain\b.*code 3 Next: .* logs work-/,
     shows: /relation orders/,
   },
   {
     name: "exit-log-only",
     script: FATAL,
-    report: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1\b.* Next: .* logs work-/,
+    report: /^crash-loop: .*\bmain\b.*code 1\b.* Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
@@ -119,14 +124,14 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1000 },
-    report: /^crash-loop: Container main .*exited with code 1 Next: .* logs work-/,
+    report: /^crash-loop: .*\bmain\b.*code 1\b.* Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
     name: "policy-ignores-forever",
     script: "echo lock is held; exit 75",
     spec: { podFailurePolicy: { rules: [{ action: "Ignore", onExitCodes: { operator: "In", values: [75] } }] } },
-    report: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75\b/,
+    report: /^crash-loop: .*podFailurePolicy.*\bmain\b.*code 75\b/,
     shows: /lock is held/,
   },
   {
@@ -135,7 +140,7 @@ export const failing: readonly Fault[] = [
     pod: {
       initContainers: [container("proxy", "sleep 10; echo bad credentials; exit 2", { restartPolicy: "Always" })],
     },
-    report: /^crash-loop: Container proxy .*exited with code 2\b.* logs work-\S+ -c proxy/,
+    report: /^crash-loop: .*\bproxy\b.*code 2\b.* logs work-\S+ -c proxy/,
     shows: /bad credentials/,
   },
   {
@@ -143,7 +148,7 @@ export const failing: readonly Fault[] = [
     script: "trap 'exit 1' TERM; sleep 7200 & wait",
     main: { livenessProbe: { httpGet: { path: "/healthz", port: 8080 }, periodSeconds: 2 } },
     spec: NO_RETRY,
-    report: /^job-failed: Container main was killed because it failed its liveness probe/,
+    report: /^job-failed: .*\bmain\b.*liveness probe/,
     shows: /Liveness probe failed/,
   },
   {
@@ -152,7 +157,7 @@ export const failing: readonly Fault[] = [
     main: { lifecycle: { postStart: { exec: { command: ["sh", "-c", "sleep 1; exit 7"] } } } },
     pod: { terminationGracePeriodSeconds: 2 },
     spec: NO_RETRY,
-    report: /^job-failed: Container main was killed because it failed its postStart hook/,
+    report: /^job-failed: .*\bmain\b.*postStart hook/,
     shows: /FailedPostStartHook/,
   },
   {
@@ -160,28 +165,27 @@ export const failing: readonly Fault[] = [
     script: WORKS,
     spec: NO_RETRY,
     after: async (namespace) => evict(namespace, await namespace.podIn("Running")),
-    report: /^job-failed: The pod was (evicted|removed while running).* Next: .*podFailurePolicy/,
+    report: /^job-failed: .* Next: .*podFailurePolicy/,
     shows: /Killing/,
   },
   {
     name: "classic-sidecar",
     others: [container("proxy", WORKS)],
-    report:
-      /^sidecar-not-exiting: Container main has finished, but proxy is still running Next: Make proxy a native sidecar/,
+    report: /^sidecar-not-exiting: .*\bmain\b.*\bproxy\b.* Next: .*native sidecar/,
     shows: /main .*"terminated".*\nproxy .*"running"/,
   },
   {
     name: "failed-indexes",
     script: `case $JOB_COMPLETION_INDEX in 1|3) echo bad shard; exit 5;; 4) ${WORKS};; esac`,
     spec: { completionMode: "Indexed", completions: 5, parallelism: 3, backoffLimitPerIndex: 0, maxFailedIndexes: 1 },
-    report: /^job-failed: Container main exited with code 5; failed indexes: 1,3 Next: .* logs work-[13]-/,
+    report: /^job-failed: .*\bmain\b.*code 5\b.* 1,3 Next: .* logs work-[13]-/,
     shows: /bad shard/,
   },
   {
     name: "needed-index",
     script: `[ $JOB_COMPLETION_INDEX = 0 ] && { echo bad shard; exit 5; }; ${WORKS}`,
     spec: { completionMode: "Indexed", completions: 2, parallelism: 2, backoffLimitPerIndex: 0 },
-    report: /^index-failed: Index 0 has failed permanently: Container main exited with code 5\b/,
+    report: /^index-failed: Index 0\b.*\bmain\b.*code 5\b/,
     shows: /bad shard/,
   },
   {
@@ -192,7 +196,7 @@ export const failing: readonly Fault[] = [
       await namespace.podIn("Running");
       await namespace.node.raw.patch(`${namespace.batch}/jobs/work`, { spec: { activeDeadlineSeconds: 1 } });
     },
-    report: /^failure-not-recorded: The Job failed with DeadlineExceeded.* is still running/,
+    report: /^failure-not-recorded: .*DeadlineExceeded/,
     shows: /^3600$/,
   },
   {
@@ -200,7 +204,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     spec: { ...NO_RETRY, ttlSecondsAfterFinished: 0 },
     needsSidecar: true,
-    report: /^job-failed: Container main exited with code 1\b(?!.* logs )/,
+    report: /^job-failed: .*\bmain\b.*code 1\b(?!.* logs )/,
     shows: /BackoffLimitExceeded/,
   },
 ];

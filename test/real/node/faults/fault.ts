@@ -1,3 +1,4 @@
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import type { Json } from "../../harness/index.ts";
 import type { JobDraft, NodeNamespace } from "../node-namespace.ts";
 
@@ -12,14 +13,20 @@ export interface Fault extends JobDraft {
   after?(namespace: NodeNamespace): Promise<unknown>;
   /** If true, the Job is deleted, so only a sidecar has the report. */
   readonly needsSidecar?: boolean;
-  /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding. */
+  /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding, by names, values and Kubernetes' own words. */
   readonly report?: RegExp;
+  /** The fields that narrow the check down. */
+  readonly ids?: Partial<Pick<Finding, "reason" | "detail">>;
   /** Matches the output of the first command, which must show the cause. */
   readonly shows?: RegExp;
   /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must never raise an alarm. */
   readonly healthyWith?: RegExp;
   /** While this is true, a healthy Job may raise an alarm after all. */
   mayWarn?(namespace: NodeNamespace): Promise<boolean>;
+}
+
+export function hasIds({ ids = {} }: Fault, { reason, detail }: Finding): boolean {
+  return (ids.reason ?? reason) === reason && (ids.detail ?? detail) === detail;
 }
 
 export const FATAL = "echo 'FATAL: password authentication failed for user app' >&2; exit 1";

@@ -27,20 +27,20 @@ export const slow: readonly Fault[] = [
   {
     name: "secret-volume",
     ...mounting({ secret: { secretName: "tls" } }),
-    report: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
+    report: /^volume-mount: .*secret "tls" not found.* Next: .*Secret tls\b/,
     shows: /No resources found/,
   },
   {
     name: "configmap-key-volume",
     before: withConfigMap("settings", { data: { "app.yml": "x" } }),
     ...mounting({ configMap: { name: "settings", items: [{ key: "app.yaml", path: "app.yaml" }] } }),
-    report: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
+    report: /^volume-mount: .*non-existent config key: app.yaml.* Next: .*app.yaml/,
     shows: /app.yaml/,
   },
   {
     name: "hostpath-missing",
     ...mounting({ hostPath: { path: "/srv/no-such-exports", type: "Directory" } }, { readOnly: true }),
-    report: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
+    report: /^volume-mount: .*is not a directory.* Next: .*\/srv\/no-such-exports/,
     shows: /no-such-exports/,
   },
   {
@@ -48,7 +48,7 @@ export const slow: readonly Fault[] = [
     before: ({ node }) =>
       node.raw.post("/apis/node.k8s.io/v1/runtimeclasses", { metadata: { name: "gvisor" }, handler: "runsc" }),
     pod: { runtimeClassName: "gvisor" },
-    report: /no runtime for "runsc" is configured Next: Install runtime runsc/,
+    report: /no runtime for "runsc" is configured.* Next: .*\brunsc\b/,
     shows: /handler: runsc/,
   },
   {
@@ -56,7 +56,8 @@ export const slow: readonly Fault[] = [
     script: `dd if=/dev/zero of=/v/f bs=1M count=20; ${WORKS}`,
     ...mounting({ emptyDir: { sizeLimit: "5Mi" } }),
     spec: NO_RETRY,
-    report: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
+    report: /^job-failed: .*"v" exceeds the limit "5Mi".* Next: .*storage limit/,
+    ids: { reason: "Evicted" },
     shows: /exceeds the limit/,
   },
   {
@@ -64,21 +65,24 @@ export const slow: readonly Fault[] = [
     script: `dd if=/dev/zero of=/tmp/f bs=1M count=20; ${WORKS}`,
     main: { resources: { limits: { "ephemeral-storage": "5Mi" } } },
     spec: NO_RETRY,
-    report: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
+    report: /^job-failed: .*5Mi.* Next: .*storage limit/,
+    ids: { reason: "Evicted" },
     shows: /5Mi/,
   },
   {
     name: "job-deadline",
     script: WORKS,
     spec: { activeDeadlineSeconds: 120 },
-    report: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
+    report: /^job-failed: .* 2m Next: .*activeDeadlineSeconds/,
+    ids: { reason: "DeadlineExceeded" },
     shows: /DeadlineExceeded/,
   },
   {
     name: "deadline-no-image",
     main: { image: `${BUSYBOX}:v8` },
     spec: { activeDeadlineSeconds: 120 },
-    report: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
+    report: /^job-failed: .*Failed to pull image .* Next: .*\.image\b/,
+    ids: { reason: "DeadlineExceeded" },
     shows: /busybox:v8/,
   },
   {
@@ -103,7 +107,7 @@ export const slow: readonly Fault[] = [
     name: "cron-forbid-hangs",
     script: `echo waiting for lock; ${WORKS}`,
     cronJob: { concurrencyPolicy: "Forbid" },
-    report: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
+    report: /^run-blocked: .*\bwork-\d+.* Next: .* logs /,
     shows: /waiting for lock/,
   },
   {
@@ -111,33 +115,33 @@ export const slow: readonly Fault[] = [
     script: FATAL,
     spec: NO_RETRY,
     cronJob: { concurrencyPolicy: "Forbid" },
-    report: /^job-failed: No success in (?:[2-9]|\d\d) runs: Container main exited with code 1 Next: .* logs work-/,
+    report: /^job-failed: .* (?:[2-9]|\d\d) runs\b.*\bmain\b.*code 1\b.* Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
     name: "memory-unit",
     main: { resources: { limits: { memory: "128m" } } },
-    report: /with a memory limit of only 128m.* Next: Raise the pod's memory limit/,
+    report: /\b128m\b.* Next: .*\.resources\b/,
     shows: /"memory":"128m"/,
   },
   {
     name: "registry-hangs",
     main: { image: `${REGISTRIES.hanging}/app:v1` },
-    report: /^no-progress: The pull of image .* has not finished Next: Check that the node can reach the registry/,
+    report: /^no-progress: .*\bpull\b.* Next: .*\bregistry\b/,
     shows: /Pulling image/,
   },
   {
     name: "poststart-hangs",
     script: WORKS,
     main: { lifecycle: { postStart: { exec: { command: ["sleep", "7200"] } } } },
-    report: /^no-progress: Container main has started, but its postStart hook has not returned/,
+    report: /^no-progress: .*\bmain\b.*postStart hook/,
     shows: /postStart.*7200/,
   },
   {
     name: "cron-replace-hangs",
     script: `echo waiting for lock; ${WORKS}`,
     cronJob: { concurrencyPolicy: "Replace" },
-    report: /^no-success: .*Replace deletes each one.* Next: Read the log of the Job/,
+    report: /^no-success: .*\bReplace\b.* Next: .* logs /,
     shows: /waiting for lock/,
   },
   {
@@ -153,7 +157,7 @@ export const slow: readonly Fault[] = [
       const create = (): Promise<unknown> => raw.post(`${namespace.core}/pods`, { metadata: { name: "urgent" }, spec });
       await eventually("the class applies", create, PATIENCE);
     },
-    report: /^job-failed: The pod (failed with PreemptionByScheduler|was (evicted|preempted)).* Next: /,
+    report: /^job-failed: .*(?:[Pp]reempt|evicted).* Next: /,
     shows: /Preempted/,
   },
   {

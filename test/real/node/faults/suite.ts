@@ -3,7 +3,7 @@ import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import { pause } from "../../harness/index.ts";
 import type { NodeAccess } from "../../harness/node/index.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";
-import type { Fault } from "./fault.ts";
+import { type Fault, hasIds } from "./fault.ts";
 import { runAsPrinted } from "./printed.ts";
 import { type Reports, SOURCES, startSources } from "./sources.ts";
 
@@ -103,9 +103,9 @@ async function note(
 ): Promise<void> {
   for (const source of SOURCES) {
     const own = reports[source].filter(({ object }) => object.namespace === fault.name);
-    const right = own.find((finding) => fault.report?.test(lineOf(finding)));
+    const right = own.find((finding) => hasIds(fault, finding) && fault.report?.test(lineOf(finding)));
     if (right) seen.wrong.delete(source);
-    else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(lineOf).join("\n"));
+    else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(describeWrong).join("\n"));
     const command = right?.next[0]?.command;
     if (command !== undefined && !hasShown(fault, seen)) seen.advice = { command, ...(await run(command)) };
   }
@@ -113,6 +113,10 @@ async function note(
 
 function lineOf({ check, message, next: [first] }: Finding): string {
   return `${check}: ${message} Next: ${first?.text} ${first?.command ?? ""}`;
+}
+
+function describeWrong(finding: Finding): string {
+  return `${lineOf(finding)} (reason ${finding.reason}, detail ${finding.detail})`;
 }
 
 function hasShown({ shows }: Fault, { advice }: Seen): boolean {

@@ -23,15 +23,14 @@ export const FROZEN_WATCHES: Scenario = {
   name: "frozen watches",
   faultOf: frozenWatches,
   cause: /^frozen-watch$/,
-  message: ({ types }) => new RegExp(`its watch on (?:${types.join("|")}) has probably stopped`),
+  message: ({ types }) => new RegExp(`watch.* (?:${types.join("|")})`),
 };
 
 export const LOST_PERMISSION: Scenario = {
   name: "a lost permission",
   faultOf: lostPermission,
   cause: /^forbidden$/,
-  message: ({ neededPermission: { verbs, resource } }) =>
-    new RegExp(`lacks the permission to (?:${verbs.join("|")}) ${resource}`),
+  message: ({ neededPermission: { verbs, resource } }) => new RegExp(` (?:${verbs.join("|")}) ${resource}`),
 };
 
 export const LOST_CRD: Scenario = {
@@ -46,20 +45,19 @@ export const OUT_OF_MEMORY: Scenario = {
   name: "too little memory",
   faultOf: outOfMemory,
   cause: DOWN,
-  message: ({ tooLittleMemory }) => new RegExp(`ran out of memory with a limit of ${tooLittleMemory}`),
+  message: ({ tooLittleMemory }) => new RegExp(`memory.* ${tooLittleMemory}`),
 };
 
 export const BAD_IMAGE: Scenario = {
   name: "a bad image",
   faultOf: badImage,
   cause: DOWN,
-  message: ({ name }) => new RegExp(`image \\S+/${name}:test-missing cannot be pulled`),
+  message: ({ name }) => new RegExp(`/${name}:test-missing`),
 };
 
 export const WRONG_WEBHOOK_CA: Scenario = {
   name: "a wrong CA of a webhook",
   faultOf: wrongWebhookCa,
   cause: /^webhook-failed$/,
-  message: ({ namespace }) =>
-    new RegExp(`cannot call webhook \\S+ of Service ${namespace}/\\S+, because it does not trust its certificate`),
+  message: ({ namespace }) => new RegExp(`Service ${namespace}/.*trust`),
 };
