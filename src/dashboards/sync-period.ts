@@ -76,7 +76,7 @@ const API_CALLS = `${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0
   * on (${INSTANCE}) group_left () max by (${INSTANCE}) (${rateOf("rest_client_requests_total", CLUSTER, "code, method, host")})`;
 
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 165 },
+  { heading: "Program", label: "program", width: 165, grows: true },
   { heading: "Namespace", label: "namespace", width: 120 },
   {
     heading: "Controller",

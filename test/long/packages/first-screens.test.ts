@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RemoteWriter } from "../../../bench/fleet/remote-write.ts";
 import { ruleFile } from "../../../src/alerting/index.ts";
+import { readySeconds } from "../../../src/controllers/metrics.ts";
 import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import type { Dashboard, Reading } from "../../../tools/grafana/dashboard.ts";
 import { Easel } from "../../../tools/grafana/draw.ts";
@@ -231,6 +232,27 @@ describeReal("the first screen of Controllers", ["prometheus", "chromium", "graf
     expect(textOf(readings, "Failing objects")).toMatch(
       /Controller prod-eu critical .* 1 hour .* warning .* 1 day \S+$/,
     );
+  });
+
+  test("shows the time until Ready of each type, beside the programs", { timeout: 300_000 }, async () => {
+    const bounds = { Certificate: 60, HelmRelease: 300, Kustomization: 15 };
+    const histograms = Object.entries(bounds).flatMap(([object_kind, bound]) =>
+      [...readySeconds.buckets, Infinity].map((le) => ({
+        labels: {
+          __name__: `${readySeconds.name}_bucket`,
+          resource: `${object_kind.toLowerCase()}s`,
+          object_kind,
+          le: le === Infinity ? "+Inf" : `${le}`,
+        },
+        at: (seconds) => (le >= bound ? 100 + Math.floor(seconds / 300) : 0),
+      })),
+    );
+    await using prometheus = await startHistory([PLAIN, LIBRARY], ruleFile({ controllerOnly: true }), to, histograms);
+    const view = { prometheus: prometheus.url, to, minutes: 60, isUnfolded: true };
+    const { png, readings } = await easel.draw(DASHBOARD, view);
+    if (process.env["DRAWINGS"]) writeFileSync(join(process.env["DRAWINGS"], "time-until-ready.png"), png);
+    expect(flawsOf(readings).filter((flaw) => flaw.startsWith("Time until Ready"))).toEqual([]);
+    expect(textOf(readings, "Time until Ready")).toMatch(/HelmRelease 3.50* mins Certificate 45 s Kustomization 10 s$/);
   });
 
   test("claims nothing if nothing is scraped", { timeout: 300_000 }, async () => {
