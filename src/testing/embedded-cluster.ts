@@ -55,7 +55,7 @@ export function backendOf(cluster: EmbeddedCluster): Backend {
 
 /**
  * A Kubernetes API server for tests, without a process or etcd. Clients use it through HTTP on loopback or through an in-process transport.
- * It runs on a real or virtual clock and can inject faults. The contract suite compares it with kube-apiserver 1.37.
+ * It runs on a real or virtual clock and can inject faults. The contract suite compares it with kube-apiserver 1.38.
  *
  * Not supported: authentication other than static tokens, admission webhooks, server-side apply of custom resources, and most field
  * validation. For the Job controller, scheduler and kubelet see `simulateJobs`.

@@ -10,7 +10,7 @@ import { watchesContract } from "./watches.ts";
 import { writesContract } from "./writes.ts";
 
 /**
- * Tests the behavior that clients rely on, over plain HTTP. Runs against kube-apiserver 1.34 and 1.37, and the embedded server. If they differ, the
+ * Tests the behavior that clients rely on, over plain HTTP. Runs against kube-apiserver 1.34 and 1.38, and the embedded server. If they differ, the
  * embedded server is wrong. Each test uses its own namespace.
  */
 export function contract(name: string, target: () => ContractTarget): void {
