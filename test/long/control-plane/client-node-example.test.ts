@@ -140,7 +140,8 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
 
   // The panels show the last minute, so this must follow the skips.
   test("its metrics fill the Controllers dashboard", async () => {
-    const empty = new Set(queriesOf(/Controllers/, true));
+    // The example asks for no requeue, and a skipped reconcile continues before its own is due.
+    const empty = new Set(queriesOf(/Controllers/, true).filter((query) => !query.includes("requeue_lateness")));
     expect(empty.size).toBeGreaterThanOrEqual(20);
     const check = async (): Promise<boolean> => {
       for (const query of empty) if ((await resultsOf(prometheus, query)).length > 0) empty.delete(query);

@@ -168,8 +168,8 @@ async function scrapeConfig(): Promise<object> {
   expect(untranslated).toEqual({});
   const { targetPort } = service.ports.find(({ name }: Json) => name === port);
   const { containerPort } = template.spec.containers[0].ports.find(({ name }: Json) => name === targetPort);
-  const secret = await cluster.raw.get(`/api/v1/namespaces/stalewatch/secrets/${authorization.credentials.name}`);
-  const token = await tokenIn(cluster, secret);
+  const secret =
+    authorization && (await cluster.raw.get(`/api/v1/namespaces/stalewatch/secrets/${authorization.credentials.name}`));
   return {
     job_name: metadata.name,
     // The default timeout of Prometheus. That of the harness is too short for the first scrape on a busy machine.
@@ -177,7 +177,7 @@ async function scrapeConfig(): Promise<object> {
     scrape_timeout: "10s",
     scheme,
     honor_labels: honorLabels,
-    authorization: { credentials: token },
+    ...(secret && { authorization: { credentials: await tokenIn(cluster, secret) } }),
     tls_config: { insecure_skip_verify: tlsConfig?.insecureSkipVerify },
     static_configs: [{ targets: [`127.0.0.1:${containerPort}`] }],
   };

@@ -80,18 +80,11 @@ describeReal(
         expect(await firstRows(prometheus, "eu-1")).not.toContain("us-1");
 
         await us[Symbol.asyncDispose]();
-        const failed = 'ALERTS{cluster="us-1", alertname="StalewatchJobFailed"}';
-        await eventually(
-          "its alert ends for lack of data",
-          async () => (await prometheus.query(failed)).length === 0,
-          WAIT,
-        );
+        await eventually("the silent cluster pages", () => sent().length > 2, WAIT);
         await pause(400_000 / SPEED); // longer than the `group_interval`
-        // The page comes first, and warns that the sidecar's other alerts will resolve.
-        expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual([
-          "firing on-call StalewatchDown",
-          "resolved platform StalewatchJobFailed",
-        ]);
+        // Nothing shows that its Job has been repaired, so that alert stays open.
+        expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual(["firing on-call StalewatchDown"]);
+        expect(await prometheus.query('ALERTS{cluster="us-1", alertname="StalewatchJobFailed"}')).toHaveLength(1);
         expect(sent().map(textOf).at(2)).toMatch(/^\[us-1\] .*Stalewatch/);
         expect(await firstRows(prometheus)).toContain("Silent clusters: 1");
       },

@@ -108,6 +108,9 @@ func (*fakeStatus) LastSyncResourceVersion() string { return "" }
 
 type storeWithoutVersion struct{ toolscache.Store }
 
+// LastStoreSyncResourceVersion hides the method that a Store has since client-go 0.36.
+func (storeWithoutVersion) LastStoreSyncResourceVersion() string { return "" }
+
 // fakeWrites stands in for an informer's table and its overlay.
 type fakeWrites struct {
 	// missingSince is zero unless a write is missing.
