@@ -115,8 +115,8 @@ export class RoleIndex {
 
   /** Returns all permissions to write a custom status. Requires complete lists of the roles and bindings. */
   statusRightsOf(types: readonly LinkedType[]): StatusRights {
-    const leaseWriters = this.#bindings.flatMap(({ role, accounts, groups }) =>
-      this.#allowedBy(role, "leases").size > 0 ? [...accounts, ...groups] : [],
+    const leaseWriters = [...Map.groupBy(this.#bindings, ({ role }) => role)].flatMap(([role, bindings]) =>
+      this.#allowedBy(role, "leases").size > 0 ? subjectsOf(bindings) : [],
     );
     return { ...this.#statusRights(types, [], () => ({})), leaseWriters: structuredClone([...new Set(leaseWriters)]) };
   }
@@ -144,8 +144,7 @@ export class RoleIndex {
   ): StatusRights {
     const grants = [...Map.groupBy(this.#bindings, ({ role }) => role)].flatMap(([role, bindings]) => {
       const statuses = this.#roleNames.has(role) ? [...this.#allowedBy(role, "someStatuses")] : missingRoleScopes;
-      const subjects = new Set(bindings.flatMap(({ accounts, groups }) => [...accounts, ...groups]));
-      return statuses.length > 0 ? { statuses, subjects: [...subjects] } : [];
+      return statuses.length > 0 ? { statuses, subjects: subjectsOf(bindings) } : [];
     });
     const watchers = this.#accountsBy("watches");
     const finalizers = this.#accountsBy("finalizers");
@@ -228,6 +227,10 @@ export class RoleIndex {
 }
 
 type AccountsByType = ReadonlyMap<string, ReadonlySet<string>>;
+
+function subjectsOf(bindings: readonly ParsedBinding[]): readonly string[] {
+  return [...new Set(bindings.flatMap(({ accounts, groups }) => [...accounts, ...groups]))];
+}
 
 function keyOfRule({ group, resource }: ServedApiType): string {
   return `${group}/${resource}`;
