@@ -41,14 +41,18 @@ export function lostStatusRight(
   const resource = links.statusRights?.types[linkKey(type)]?.resource;
   if (!workload || account === undefined || link?.isGuess || state === "scaled-to-zero") return undefined;
   if (!instancesOf(process).every((one) => lacksStatusRight(accountOf(one) ?? "", type, links))) return undefined;
-  // A program that renews a Lease without the permission has other credentials, such as a mounted kubeconfig.
-  if (state === "leading" && lacksLeaseRight(account, links)) return undefined;
+  if (hasOtherCredentials(process, account, links)) return undefined;
   const signs = readRoleSigns(account, type, links);
   if (!needsType(process, signs)) return undefined;
   const writtenAt = lastWriteOf(waits.objects(), (manager) => isManagerOf(workload, manager, signs));
   // A later write shows that the roles have changed again, or that something else authorizes the program.
   if (writtenAt === undefined || writtenAt > (links.statusRights?.since ?? Number.POSITIVE_INFINITY)) return undefined;
   return { cause: "forbidden", account, verb: "update", resource: `${resource}/status`, group: type.group };
+}
+
+/** A program that renews a Lease without the permission has other credentials, such as a mounted kubeconfig. */
+function hasOtherCredentials({ state, lease }: ControllerProcess, account: string, links: RbacLinks): boolean {
+  return state === "leading" && lacksLeaseRight(account, lease.metadata.namespace ?? "", links);
 }
 
 /**

@@ -138,6 +138,19 @@ it.each([
   expect(lostIn([WRITTEN, ...ALPHA, WHOLE], listed)).toEqual(expected);
 });
 
+it.each([
+  ["leads with a Lease in a namespace whose roles were listed", "2s", ["ops"], undefined],
+  ["leads with a Lease in a namespace whose roles weren't listed", "2s", ["shop"], LOST],
+  ["has stopped renewing its Lease", "1h", ["ops"], LOST],
+])("a program that seems to have no permission for Leases, and %s", (_, renewed, namespaces, expected) => {
+  const listed = (links: RbacLinks): RbacLinks => ({
+    ...links,
+    statusRights: { ...links.statusRights!, leaseWriters: [], namespaces },
+  });
+  const items = [WRITTEN, ...program("alpha", "lock", renewed), ...NAMESPACED, ...OWN];
+  expect(lostIn(items, listed)).toEqual(expected);
+});
+
 it("keeps the program whose binding was deleted while the source watched", () => {
   const after = [widget("a"), ...ALPHA, WHOLE];
   const before = linkedIn([...after, ...grant("alpha", "widgets/status")]);

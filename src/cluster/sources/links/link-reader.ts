@@ -142,15 +142,17 @@ export class LinkReader {
     const links = {
       ...roles.linksOf(this.#types, problems[0]),
       ...(Object.keys(lostTypes).length > 0 && { lostTypes }),
-      ...(errors.length === 0 && { statusRights: this.#withSince(roles.statusRightsOf(this.#types)) }),
+      ...(errors.length === 0 && { statusRights: this.#asListed(roles.statusRightsOf(this.#types)) }),
     };
     this.#links = withRevoked(links, this.#links, this.#types);
   }
 
-  #withSince(rights: StatusRights): StatusRights {
+  /** Adds where the roles were listed, and since when they've been like this. */
+  #asListed(rights: StatusRights): StatusRights {
     const old = this.#links.statusRights;
     const since = isDeepStrictEqual(old?.grants, rights.grants) ? old?.since : undefined;
-    return { ...rights, since: since ?? this.#options.env.clock.now() };
+    const { namespaces, env } = this.#options;
+    return { ...rights, ...(namespaces.length > 0 && { namespaces }), since: since ?? env.clock.now() };
   }
 
   async #list(resource: Resource, signal: AbortSignal, add: (object: KubeObject) => void): Promise<void> {

@@ -41,6 +41,8 @@ export interface StatusRights {
   readonly types: Readonly<Record<string, TypeRights>>;
   /** The subjects that may write at least one Lease. Missing for a dump. */
   readonly leaseWriters?: readonly string[];
+  /** The namespaces whose roles and bindings were listed. Missing for all of them, and for a dump. */
+  readonly namespaces?: readonly string[];
   /** The wall time at which a list first showed these grants. Missing for a dump. */
   readonly since?: number;
 }

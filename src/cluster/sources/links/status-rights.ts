@@ -19,8 +19,9 @@ export function lacksAllStatusRights(account: string, { statusRights: rights }: 
   return rights !== undefined && statusesOf(account, rights).length === 0;
 }
 
-/** Whether the roles prove that the account may write no Lease. */
-export function lacksLeaseRight(account: string, { statusRights: rights }: RbacLinks): boolean {
+/** Whether the roles prove that the account may not write a Lease in this namespace, which `--namespace` may have left out. */
+export function lacksLeaseRight(account: string, namespace: string, { statusRights: rights }: RbacLinks): boolean {
+  if (rights?.namespaces?.includes(namespace) === false) return false;
   return rights?.leaseWriters !== undefined && !isAmong(account, rights.leaseWriters);
 }
 

@@ -130,7 +130,7 @@ function statusRightsIn(json: unknown): StatusRights {
     check(grant, "a grant", {});
     for (const key of ["statuses", "subjects"]) requireList(grant, key);
   }
-  if (json["leaseWriters"] !== undefined) requireList(json, "leaseWriters");
+  for (const key of ["leaseWriters", "namespaces"]) if (json[key] !== undefined) requireList(json, key);
   check(json["types"], "the types of the permissions", {});
   for (const type of Object.values(json["types"])) {
     check(type, "the permissions for a type", { resource: "string" });

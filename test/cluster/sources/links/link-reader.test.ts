@@ -54,6 +54,17 @@ it("lists each kind once when types or workloads change, at most every ten minut
   expect(await refreshAfter(60)).toEqual([]);
 });
 
+it.each([
+  [[], undefined],
+  [["shop"], ["shop"]],
+])("with the namespaces %j, limits its permissions to %j", async (namespaces, expected) => {
+  const client = { quiet: () => ({ list }) } as unknown as KubeClient;
+  reader = new LinkReader({ client, namespaces, env: { clock } });
+  reader.setTypes([WIDGET], SERVED);
+  await refreshAfter(0);
+  expect(reader.links.statusRights?.namespaces).toEqual(expected);
+});
+
 it("lists them every 90 seconds while a program is in trouble, and no longer", async () => {
   reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);
