@@ -42,7 +42,7 @@ async function check(writeMs: number, thresholds: ThresholdRules = [], supplemen
   const { at, controllers, unread } = await checking;
   const row = controllers.find(({ name }) => name === "deployment");
   const looping = controllers.filter(({ loops }) => loops.length > 0);
-  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, looping, unread, notes };
+  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, controllers, looping, unread, notes };
 }
 
 describe("a single check of a cluster", () => {
@@ -101,6 +101,15 @@ describe("a single check of a cluster", () => {
     it("finds a write loop", async () => {
       const looping = [{ finding: { check: "write-loop" }, loops: [{ kind: "Widget", managers: ["busy"] }] }];
       expect(await check(60_000, [], false, writeWidget)).toMatchObject({ seconds: 31, looping });
+    });
+
+    it("counts an object that is created while it watches", async () => {
+      const create = (): void => {
+        cluster.objects.create(widgets, { metadata: { ...web, name: "late" }, status: { observedGeneration: 1 } });
+      };
+      cluster.clock.setTimer(create, 5_000);
+      const { controllers } = await check(0);
+      expect(controllers.map(({ objects }) => objects.total)).toContain(2);
     });
 
     it("leaves that to a sidecar if it only adds logs", async () => {

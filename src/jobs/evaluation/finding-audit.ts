@@ -56,10 +56,7 @@ export class FindingAudit {
   *#withFindings(): Generator<readonly [string, Audited]> {
     const { findings, caches } = this.#options;
     const all = caches();
-    const open = findings.filter(
-      ({ state, deleted }) => (state === "stuck" || state === "failed") && !deleted,
-      undefined,
-    );
+    const open = findings.filter(({ state }) => state === "stuck" || state === "failed", undefined);
     for (const { object } of open) {
       for (const cache of all) {
         const cached = cache.resource.kind === object.kind ? cache.lister.get(object)?.metadata : undefined;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
-import type { Transport } from "../../../src/library/base/index.ts";
+import { sleep, type Transport } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../../sidecar/rig.ts";
@@ -16,12 +16,13 @@ beforeEach(async () => {
 });
 afterEach(() => cluster[Symbol.asyncDispose]());
 
-function start(): Promise<Rig> {
+/** `proxy` returns the path to request instead. */
+function start(proxy = (path: string): Promise<string> => Promise.resolve(path)): Promise<Rig> {
   const inner = cluster.transport();
   const transport: Transport = {
-    exchange(request) {
+    async exchange(request) {
       paths.push(decodeURIComponent(request.path));
-      return inner.exchange(request);
+      return await inner.exchange({ ...request, path: await proxy(request.path) });
     },
     close: () => inner.close(),
   };
@@ -89,4 +90,39 @@ it("reads the stuck Jobs in turn, two a minute, and no healthy one", async () =>
   await cluster.settle({ advance: 3 * MINUTE });
   expect(audited().toSorted()).toEqual(["export1", "export1", "export2", "export2", "export3", "export3"]);
   expect([(await stuckJobs(sidecar)).length, await relists(sidecar)]).toEqual([3, 0]);
+});
+
+it("reads a failed Job too", async () => {
+  await using _ = await start();
+  addJob(cluster, "export");
+  const lastTransitionTime = new Date(cluster.clock.now()).toISOString();
+  const conditions = [{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime }];
+  cluster.objects.patch(resources.jobs, "default/export", { status: { failed: 1, conditions } });
+  await cluster.settle({ advance: 2 * MINUTE });
+  expect(audited()).toContain("export");
+});
+
+it("relists only once if the read keeps disagreeing with the list", async () => {
+  await using sidecar = await start((path) => Promise.resolve(path.replace("export", "nothing")));
+  addJob(cluster, "export");
+  await cluster.settle({ advance: 25 * MINUTE });
+  expect([await stuckJobs(sidecar), await relists(sidecar)]).toEqual([["export"], 1]);
+});
+
+it("doesn't ask for another list while a slow one is running", async () => {
+  let isSlow = false;
+  await using sidecar = await start(async (path) => {
+    if (isSlow && /\/jobs\?.*(?:sendInitialEvents|limit=500)/.test(path)) await sleep(cluster.clock, 45_000, undefined);
+    return path;
+  });
+  const names = ["export1", "export2"];
+  for (const name of names) addJob(cluster, name);
+  await cluster.settle({ advance: 20 * MINUTE });
+  isSlow = true;
+  cluster.faults.dropNext(resources.jobs, 2);
+  for (const name of names) complete(name);
+  addJob(cluster, "later");
+  complete("later");
+  await cluster.settle({ advance: 5 * MINUTE });
+  expect([await stuckJobs(sidecar), await relists(sidecar)]).toEqual([[], 1]);
 });
