@@ -41,6 +41,8 @@ export class Retries {
   #hasTurn = false;
   /** Monotonic time of the first status 429 since the last event or bookmark. A watch that only opens can still end with that status. */
   #throttledAt: number | undefined;
+  /** Whether a 429 has restarted the backoff since the last event or bookmark. */
+  #hasStartedOver = false;
 
   constructor({ client, env, backoff, refusedDelayMs }: RetriesOptions) {
     this.#refusedDelayMs = refusedDelayMs;
@@ -53,6 +55,12 @@ export class Retries {
   delayAfter(thrown?: unknown): number {
     if (this.#refusedDelayMs !== undefined && (isForbidden(thrown) || isNotFound(thrown))) return this.#refusedDelayMs;
     const retryAfterMs = requestedDelay(thrown);
+    // An API server that is back from a restart answers each custom type with one 429. The failures of its outage
+    // would add a second long delay to the first.
+    if (isTooManyRequests(thrown) && !this.#hasStartedOver) {
+      this.#hasStartedOver = true;
+      this.#backoff.reset();
+    }
     return retryAfterMs > MAX_RETRY_AFTER_MS ? Number.POSITIVE_INFINITY : Math.max(this.#backoff.next(), retryAfterMs);
   }
 
@@ -73,6 +81,7 @@ export class Retries {
   /** Call this when a watch has delivered an event or a bookmark. */
   delivered(): void {
     this.#throttledAt = undefined;
+    this.#hasStartedOver = false;
   }
 
   /** Call this when the API server has accepted a request. */
