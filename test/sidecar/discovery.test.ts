@@ -109,6 +109,8 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
   });
 
   it("is required input of a command if it has a profile", async () => {
+    // The command would watch the new namespace for a write loop.
+    await cluster.settle({ advance: MINUTE });
     expect((await checkOnce(failing("apps"))).unread).toMatchObject([{ what: "apps/v1", required: true }]);
   });
 
