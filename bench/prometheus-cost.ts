@@ -79,7 +79,10 @@ function firstScreenOf(dashboard: DashboardJson): readonly FleetQuery[] {
 /** Replaces each query with a sum of each metric that it reads, and for a counter of its rate. That is the least that reading them costs. */
 function plainSums(queries: readonly FleetQuery[]): readonly FleetQuery[] {
   const sums = queries.flatMap(({ expr, range }) => {
-    const withoutLabels = expr.replaceAll(/"[^"]*"|'[^']*'|\b(?:by|on|without|ignoring|group_left) ?\([^)]*\)|group_right/g, "");
+    const withoutLabels = expr.replaceAll(
+      /"[^"]*"|'[^']*'|\b(?:by|on|without|ignoring|group_left) ?\([^)]*\)|group_right/g,
+      "",
+    );
     const metrics = withoutLabels.replaceAll(/\{[^}]*\}/g, " ").match(/\b[a-z]+[_:][\w:]+\b(?! ?\()/g) ?? [];
     return metrics.map((metric) => {
       const read = /_(?:total|count|sum)$/.test(metric) ? `rate(${metric}[4m])` : metric;
