@@ -1,5 +1,5 @@
 import { existsSync, globSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, matchesGlob } from "node:path";
 import { describe, expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { codeSpans, documents, read, root, withoutBlocks } from "./markdown.ts";
@@ -21,7 +21,7 @@ function brokenLinks(document: string, text: string): string[] {
 
 /** npm adds the README and the license to `files`, whose entries are plain paths. */
 function isPackaged(path: string): boolean {
-  const covers = (entry: string): boolean => `${path}/`.startsWith(`${entry}/`);
+  const covers = (entry: string): boolean => `${path}/`.startsWith(`${entry}/`) || matchesGlob(path, entry);
   const excluded = manifest.files.filter((entry) => entry.startsWith("!")).map((entry) => entry.slice(1));
   return ["README.md", "LICENSE", ...manifest.files].some(covers) && !excluded.some(covers);
 }
@@ -110,14 +110,11 @@ describe("links in the npm package", () => {
     expect(linksOutOfPackage(document, read(document))).toEqual([]);
   });
 
-  it("are checked against a list of files without patterns", () => {
-    expect(manifest.files.filter((entry) => /[*?{[]|\/$/.test(entry))).toEqual([]);
-  });
-
   it.each([
     ["[x](../src/index.ts)", 1],
     ["![x](../charts/stalewatch/icon.png)", 1],
     ["[x](../bin/executable.js)", 1],
+    ["[x](../go/stalewatch/internal/healing/audit_test.go) [y](../go/stalewatch/internal/healing/audit.go)", 1],
     ["[x](../README.md#limits) [y](../dashboards) [z](#a) ![picture](images/trace.png)", 0],
   ])("that leave it are reported: %s", (links, count) => {
     expect(linksOutOfPackage("docs/NEW.md", links)).toHaveLength(count);
