@@ -46,7 +46,7 @@ function growWithCaches() {
   const timer = setInterval(() => {
     if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
     setFlagsFromString("--semi-space-growth-factor=2");
-    // V8 takes a pause in the events for an idle process, compacts all caches, and shrinks the young generation again.
+    // During a lull in events, V8 would treat the process as idle, compact all caches and shrink the young generation again.
     setFlagsFromString(`--memory-reducer-delay-ms=${COMPACTION_DELAY_MS}`);
     clearInterval(timer);
   }, HEAP_INTERVAL_MS).unref();

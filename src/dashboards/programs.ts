@@ -17,7 +17,7 @@ export interface Naming {
 /** Ten times the lines of a graph, so that replicas and processes that aren't shown can't crowd out the others. */
 const SHORTLIST = 10 * MAX_LINES;
 
-/** Keeps the highest series. For a whole fleet, each further operator would cost more than reading the series does. */
+/** Keeps the highest series. For a whole fleet, each further PromQL operation would cost more than reading the series does. */
 export function shortlistOf(series: string): string {
   return `topk(${SHORTLIST}, ${series})`;
 }
