@@ -249,7 +249,7 @@ spec:
       serviceAccountName: stalewatch
       containers:
         - name: stalewatch
-          image: "stalewatch:0.10.0"
+          image: "stalewatch:0.11.0"
           args:
             - run
             - --state-dir=/var/lib/stalewatch

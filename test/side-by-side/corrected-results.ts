@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { CorrectedResult } from "./differences.ts";
 
-/** The tag or commit with which the checkout is compared: 0.9.0. */
-export const LAST_RELEASE = "0a00b1d7242581a365ae22f8e70c3ee759327d7f";
+/** The tag or commit with which the checkout is compared: 0.10.0. */
+export const LAST_RELEASE = "4f57944075a6fb36dc4a25ac1ee4960418b6a2d7";
 
 /**
  * What that release got wrong, and what was removed on purpose. Each paragraph of the file has a reason after `# `, and

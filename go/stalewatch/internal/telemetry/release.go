@@ -3,4 +3,4 @@
 package telemetry
 
 // Version is the release of Stalewatch that this module belongs to.
-const Version = "0.10.0"
+const Version = "0.11.0"
