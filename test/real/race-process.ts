@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { definitionOf, type RACES, TASK } from "../race/controllers.ts";
 import { isRunning } from "../race/processes.ts";
@@ -62,8 +62,8 @@ export class RaceProject implements AsyncDisposable {
     return { KUBEBUILDER_ASSETS: ASSETS };
   }
 
-  /** Resolves with the exit code, or with null if a signal has killed the command. */
-  async race(args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<number | null> {
+  /** Resolves with the status that a shell would show. */
+  async race(args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<number> {
     const { bin, project } = packedProduct();
     const env = {
       PATH: process.env["PATH"],
@@ -80,7 +80,7 @@ export class RaceProject implements AsyncDisposable {
     this.#child = child;
     this.#closed = once(child, "close");
     await this.#closed;
-    return child.exitCode;
+    return child.exitCode ?? 128 + constants.signals[child.signalCode as NodeJS.Signals];
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -98,7 +98,7 @@ describeReal("stalewatch race --tests", ["etcd", "kube-apiserver"], () => {
 
   test.for([
     ["SIGINT", 130],
-    ["SIGKILL", null],
+    ["SIGKILL", 137],
   ] as const)("leaves no server after %s", OPTIONS, async ([signal, code], { expect }) => {
     await using project = new RaceProject();
     const ended = race(project, "TestCorrect");

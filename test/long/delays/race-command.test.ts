@@ -89,8 +89,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
         project.signal(signal);
         await eventually("it stops", () => project.stderr.includes("note: stopping"), { ...PATIENCE, everyMs: 1 });
       }
-      // A signal after the cleanup ends the process itself.
-      expect(signals.length > 1 ? [code, null] : [code]).toContain(await ended);
+      expect(await ended).toBe(code);
       expect([pids().filter(isRunning), project.remains(), project.stdout]).toEqual([[], [], ""]);
     });
 
@@ -187,7 +186,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     });
     afterAll(() => cluster.stop());
 
-    function greedy(project: RaceProject, finalizer: string, ...flags: readonly string[]): Promise<number | null> {
+    function greedy(project: RaceProject, finalizer: string, ...flags: readonly string[]): Promise<number> {
       const items = [definitionOf("Task", "Cluster"), definitionOf("Note"), definitionOf("Fleet", "Cluster")];
       project.write("crd.json", { apiVersion: "v1", kind: "List", items });
       project.write("task.json", { ...TASK, metadata: { name: "a", namespace: "shop" } });

@@ -26,26 +26,24 @@ const node = useNode();
 const startedAt = performance.now();
 
 async function ask(...source: readonly string[]): Promise<{ report: JobsReport; stderr: string }> {
-  const { stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "--logs", "-o=json");
+  const thresholds = join(node().directory, "thresholds.yaml");
+  // As after the usual wait, the crashes outrank a status that hasn't counted the newest pod yet.
+  writeFileSync(thresholds, "- { check: crash-loop, warning: 1s }");
+  const flags = ["-A", "--all", "--logs", `--thresholds=${thresholds}`, "-o=json"];
+  const { stdout, stderr } = await stalewatch("jobs", ...source, ...flags);
   return { report: JSON.parse(stdout) as JobsReport, stderr };
 }
 
 type Finding = JobsReport["findings"][number];
 
-/** A bundle may catch a pod before the status of its Job counts it. What `crash-loop` says is then among the evidence and the steps. */
-function textsIn({ check, state, message, evidence, next }: Finding): string[] {
-  const steps = next.map(({ text, command = "" }) => `Next: ${text} ${command}`);
-  const isLag = state === "pending" && (check === "stale-status" || check === "uncounted-pods");
-  const ofFailures = isLag ? evidence.flatMap((line) => steps.map((step) => `crash-loop: ${line} ${step}`)) : [];
-  return [`${check}: ${message} ${steps[0]}`, ...ofFailures];
+function lineOf({ check, message, next: [first] }: Finding): string {
+  return `${check}: ${message} Next: ${first?.text} ${first?.command ?? ""}`;
 }
 
 function findingOf(fault: Fault, { findings }: JobsReport): Finding | undefined {
   return findings.find(
     (finding) =>
-      finding.object.namespace === fault.name &&
-      hasIds(fault, finding) &&
-      textsIn(finding).some((text) => fault.report?.test(text)),
+      finding.object.namespace === fault.name && hasIds(fault, finding) && fault.report?.test(lineOf(finding)),
   );
 }
 

@@ -63,9 +63,10 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
           "cronjobs invoices": expect.stringMatching(/invoices +failed/),
           controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
           "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
-          "lag --all": expect.stringMatching(/^billing .* (?:lagging|stalled) /m),
+          "lag --all": expect.stringMatching(/^billing +billing +jobs\.batch /m),
         });
       await followGuide(text);
+      expect((await explore(text))["lag --all"]).toMatch(/^billing .* stalled /m);
     });
     const scenes = output.split(/^(?=(?:An? |Look around)[^.:\n]*$)/m).slice(1);
     expect(scenes).toHaveLength(9);
@@ -97,8 +98,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     );
     expect(skips).toMatch(/reconcile .* changed$[^]*─ create jobs .* 201$[^]* skipped$[^]*└─ wait for jobs /m);
 
-    const [, min, max] =
-      /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(lagging) ?? [];
+    const [, min, max] = /^billing +billing +jobs\.batch +lagging +([\d.]+)-([\d.]+)s /m.exec(lagging) ?? [];
     const [, lag] = /true lag\D*([\d.]+) seconds/.exec(lagging) ?? [];
     // The demo rounds the true lag.
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);

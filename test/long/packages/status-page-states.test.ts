@@ -228,7 +228,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
         await eventually("the last scene", () => demo.tail().includes("export KUBECONFIG"), { timeoutMs: 240_000 });
         // The open page has followed the restart of the sidecar.
         await shows(page, "#controllers-section", "Backup shop/orders");
-        await shows(page, ".table", /lagging|stalled/);
+        await shows(page, ".table", /lagging/);
         expect(await page.title()).toMatch(/^\d+ problems/);
         await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
         await page.screenshot({ path: `${screenshotFolder()}/status-demo.png` });

@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager( \| \S+)? \| Cache \w+ \| pods cache: /,
+  shows: /kube-controller-manager( \| \S+)? \| Cache stalled \| pods cache: /,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };

@@ -115,8 +115,7 @@ const HEALTHY: Patterns = {
   [FINDINGS]: "",
   "Failed runs of frequent work": "ROWS",
   ...each("", ["All stale caches", "Failing objects"]),
-  // A resync may be in the queue.
-  [PROBLEMS]: "(No problems | .*|Queue backlog | shop-operator | .*)\n",
+  [PROBLEMS]: "No problems | .*\n",
   Programs: among("shop-operator.*"),
   ...each("COUNT( in red)?\n", OF_PROGRAMS),
   "Objects failing": "0\n",
@@ -186,7 +185,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...findings(5, "Critical | Stuck", String.raw`shop(-eu)? | Job | mail-\d`, "TEXTpolicy.example.comTEXT | WORD"),
   },
   "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9] seconds?`) },
-  "dead watch": { ...LATE_JOBS, ...staleCache("(lagging|stalled)", "TIME") },
+  "dead watch": { ...LATE_JOBS, ...staleCache("stalled", "TIME") },
   "lost leader": {
     ...LATE_JOBS,
     Stuck: "COUNT in red\n",

@@ -25,6 +25,7 @@ export const clusterApi: Operator = {
   neededPermission: { role: "capi-manager-role", group: GROUP, resource: "machinepools", verbs: ["list", "watch"] },
   watchedCrd: `machinepools.${GROUP}`,
   tooLittleMemory: "12Mi",
+  electsLeader: true,
 
   async install(node) {
     const provider = ["DemoCluster", "DemoMachine", "DemoMachineTemplate"].map(providerCrd);

@@ -24,6 +24,7 @@ export const sealedSecrets: Operator = {
   neededPermission: { role: "secrets-unsealer", group: "", resource: "secrets", verbs: ["update"] },
   watchedCrd: TYPE,
   tooLittleMemory: "12Mi",
+  electsLeader: false,
 
   async install(node) {
     const labels = { "sealedsecrets.bitnami.com/sealed-secrets-key": "active" };

@@ -25,6 +25,7 @@ export const traefik: Operator = {
   neededPermission: { role: NAME, group: "discovery.k8s.io", resource: "endpointslices", verbs: ["list", "watch"] },
   watchedCrd: `tlsroutes.${GROUP}`,
   tooLittleMemory: "12Mi",
+  electsLeader: false,
 
   async install(node) {
     const crds = globSync(shipped("gateway-crds/*.yaml"))

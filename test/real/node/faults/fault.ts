@@ -15,6 +15,8 @@ export interface Fault extends JobDraft {
   readonly needsSidecar?: boolean;
   /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding, by names, values and Kubernetes' own words. */
   readonly report?: RegExp;
+  /** Replaces `report` for the sidecar and the recording, if watching the Job tells them more than its Events do. */
+  readonly reportIfWatched?: RegExp;
   /** The fields that narrow the check down. */
   readonly ids?: Partial<Pick<Finding, "reason" | "detail">>;
   /** Matches the output of the first command, which must show the cause. */

@@ -109,8 +109,8 @@ export const withHistory: readonly Fault[] = [
   { name: "ok-leader-placed", spec: THREE_INDEXES, healthyWith: /("phase":"Succeeded".*){3}/ },
   {
     ...replaced("replaced-after-failures", FATAL),
-    // A source that has watched the Jobs fail reports that, until `job-recreated` passes its threshold. The others only have the Events.
-    report: /^job-recreated: 5 .*BackoffLimitExceeded|^job-failed: .* 5 runs\b.*code 1/,
+    report: /^job-recreated: 5 .*BackoffLimitExceeded/,
+    reportIfWatched: /^job-failed: .* 5 runs\b.*code 1/,
     shows: /step 1/,
   },
   { ...replaced("ok-replaced-after-successes", "true"), healthyWith: /"phase":"Running"/ },

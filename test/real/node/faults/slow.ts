@@ -157,7 +157,7 @@ export const slow: readonly Fault[] = [
       const create = (): Promise<unknown> => raw.post(`${namespace.core}/pods`, { metadata: { name: "urgent" }, spec });
       await eventually("the class applies", create, PATIENCE);
     },
-    report: /^job-failed: .*(?:[Pp]reempt|evicted).* Next: /,
+    report: /^job-failed: .*[Pp]reempt.* Next: /,
     shows: /Preempted/,
   },
   {

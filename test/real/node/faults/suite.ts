@@ -16,6 +16,8 @@ interface Seen {
   advice?: { readonly command: string; readonly code: number; readonly output: string };
 }
 
+const WATCHING_SOURCES: readonly (keyof Reports)[] = ["sidecar", "recording"];
+
 /** The first commands run with only this rule, so one that succeeds has left the pods unchanged. */
 const ONLY_READS = { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] };
 
@@ -79,7 +81,7 @@ export function describeFaults(
 }
 
 function sourcesOf({ report, needsSidecar }: Fault): Seen["wrong"] {
-  const sources = needsSidecar ? (["sidecar", "recording"] as const) : SOURCES;
+  const sources = needsSidecar ? WATCHING_SOURCES : SOURCES;
   return new Map(report ? sources.map((source) => [source, "not asked"]) : []);
 }
 
@@ -103,7 +105,8 @@ async function note(
 ): Promise<void> {
   for (const source of SOURCES) {
     const own = reports[source].filter(({ object }) => object.namespace === fault.name);
-    const right = own.find((finding) => hasIds(fault, finding) && fault.report?.test(lineOf(finding)));
+    const report = (WATCHING_SOURCES.includes(source) ? fault.reportIfWatched : undefined) ?? fault.report;
+    const right = own.find((finding) => hasIds(fault, finding) && report?.test(lineOf(finding)));
     if (right) seen.wrong.delete(source);
     else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(describeWrong).join("\n"));
     const command = right?.next[0]?.command;

@@ -57,6 +57,7 @@ export async function expectCauseAndFix(
   installation: Installation,
 ): Promise<void> {
   const fault = scenario.faultOf(operator, installation);
+  const cause = scenario.cause(operator);
   const ask = (): Promise<ControllerView[]> => problemsOf(operator, installation);
   await expectReconciles(operator, installation);
   try {
@@ -65,10 +66,10 @@ export async function expectCauseAndFix(
     if (!fault.deletesObjects) await installation.change();
     await pause(THRESHOLD_SECONDS * 1_000);
     const problems = await eventually(
-      `${operator.name} has a finding with a cause`,
+      `${operator.name} has a finding with the cause ${cause}`,
       async () => {
         const found = await ask();
-        if (found.some(({ finding }) => finding?.cause)) return found;
+        if (found.some(({ finding }) => finding?.cause === cause)) return found;
         throw new Error(`its rows with an alert are ${JSON.stringify(found)}`);
       },
       UNTIL_FINDING,
@@ -77,7 +78,7 @@ export async function expectCauseAndFix(
       {
         workload: { namespace: operator.namespace, name: operator.deployment, isGuess: false },
         finding: {
-          cause: expect.stringMatching(scenario.cause),
+          cause,
           message: expect.stringMatching(scenario.message(operator)),
         },
       },

@@ -59,6 +59,7 @@ function copyOfExample(prefix: string): Operator {
     neededPermission: { role: name, group: "batch", resource: "jobs", verbs: ["create"] },
     watchedCrd: `backups.${group}`,
     tooLittleMemory: "24Mi",
+    electsLeader: true,
     // With a profile, the threshold starts at once.
     profiles: [{ group, resource: "backups", reconciled: ["status.activeJob"] }],
     install: (node) => install(node, operator, group),

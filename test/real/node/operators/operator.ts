@@ -22,6 +22,7 @@ export interface Operator extends OperatorNames {
   readonly watchedCrd: string;
   /** A memory limit that is enough to start its container, but not its program. */
   readonly tooLittleMemory: string;
+  readonly electsLeader: boolean;
   /** For `--controllers`. */
   readonly profiles?: readonly object[];
   /** Resolves when its pod is ready and its objects exist. */

@@ -13,30 +13,30 @@ import type { Operator } from "./operator.ts";
 export interface Scenario {
   readonly name: string;
   readonly faultOf: FaultOf;
-  readonly cause: RegExp;
+  readonly cause: (operator: Operator) => string;
   readonly message: (operator: Operator) => RegExp;
 }
 
-const DOWN = /^(?:not-running|no-leader)$/;
+const DOWN: Scenario["cause"] = ({ electsLeader }) => (electsLeader ? "no-leader" : "not-running");
 
 export const FROZEN_WATCHES: Scenario = {
   name: "frozen watches",
   faultOf: frozenWatches,
-  cause: /^frozen-watch$/,
+  cause: () => "frozen-watch",
   message: ({ types }) => new RegExp(`watch.* (?:${types.join("|")})`),
 };
 
 export const LOST_PERMISSION: Scenario = {
   name: "a lost permission",
   faultOf: lostPermission,
-  cause: /^forbidden$/,
+  cause: () => "forbidden",
   message: ({ neededPermission: { verbs, resource } }) => new RegExp(` (?:${verbs.join("|")}) ${resource}`),
 };
 
 export const LOST_CRD: Scenario = {
   name: "a lost CRD",
   faultOf: lostCrd,
-  cause: /^type-not-served$/,
+  cause: () => "type-not-served",
   // A client names the kind or the plural.
   message: ({ watchedCrd }) => new RegExp(watchedCrd.replace("s.", "s?."), "i"),
 };
@@ -58,6 +58,6 @@ export const BAD_IMAGE: Scenario = {
 export const WRONG_WEBHOOK_CA: Scenario = {
   name: "a wrong CA of a webhook",
   faultOf: wrongWebhookCa,
-  cause: /^webhook-failed$/,
+  cause: () => "webhook-failed",
   message: ({ namespace }) => new RegExp(`Service ${namespace}/.*trust`),
 };
