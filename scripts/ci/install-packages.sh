@@ -6,7 +6,7 @@ packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core 
 packages+=(containerd runc containernetworking-plugins busybox-static iptables iproute2 conntrack python3-minimal) # for the real node
 case "$*" in
   "") ;;
-  --all) packages+=(victoria-metrics nginx-light python3-venv jq time) ;;
+  --all) packages+=(victoria-metrics nginx-light python3-venv jq time pngquant) ;;
   *)
     echo "unknown arguments $*: use --all or none" >&2
     exit 2
