@@ -25,6 +25,10 @@ describe("the npm package", () => {
     expect(stdout).toContain(` ${version},`);
   });
 
+  test("has no source that a copy of the repository would ignore", async () => {
+    expect((await run("git", ["ls-files", "--cached", "--ignored", "--exclude-standard"], root)).stdout).toBe("");
+  });
+
   test("installs fewer than 200 packages and 150 MB", async () => {
     const packages = (await run("npm", ["ls", "--all", "--parseable"], folder)).stdout.trim().split("\n").slice(1);
     const megabytes = Number.parseInt((await run("du", ["-sm", "node_modules"], folder)).stdout);
