@@ -11,7 +11,7 @@ import { createJob, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
 import { Narrator } from "./narrator.ts";
 import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problems.ts";
 import { raceOfRunner } from "./race.ts";
-import { REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
+import { keepReporting, REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
 import { startRoutine } from "./routine.ts";
 import { readRunnerMetrics, type RunnerMetrics } from "./runner-metrics.ts";
 import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage } from "./stage.ts";
@@ -84,10 +84,17 @@ class Demo {
     // The sidecar later calls this controller critical only if it has watched its reactions.
     await this.#commands.untilStatus(RUNNER, "idle");
     runnerEvents.pause(resources.jobs);
-    createTerraformRuns(cluster, RUNS);
-    await this.#narrator.until("the Jobs", () => jobsOfRuns(cluster).length >= RUNS.length);
-    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips > 0);
-    await this.#narrator.until("corrected reads", async () => (await scrape()).corrected >= RUNS.length);
+    const runs: string[] = [...RUNS];
+    createTerraformRuns(cluster, runs);
+    await this.#narrator.until("skipped reconciles", async () => {
+      const { skips, corrected } = await scrape();
+      if (Math.min(jobsOfRuns(cluster).length, corrected) < runs.length) return false;
+      if (skips > 0) return true;
+      // A reconcile is only skipped in the quarter of a second after a write, which a busy machine can miss.
+      runs.push(`report-${runs.length}`);
+      createTerraformRuns(cluster, runs.slice(-1));
+      return false;
+    });
     const created = jobsOfRuns(cluster).length;
     const cached = (await this.#runnerJobs())?.objects;
     this.#narrator.say(
@@ -102,7 +109,8 @@ class Demo {
     this.#narrator.say(`Four metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
     for (const line of lines) this.#narrator.say(`  ${line}`);
     const { key, traces } = await this.#narrator.until("the traces", () =>
-      RUNS.map((name) => `${NAMESPACE}/${name}`)
+      runs
+        .map((name) => `${NAMESPACE}/${name}`)
         .map((key) => ({ key, traces: runnerTraces.draw(key) ?? [] }))
         .find(({ traces }) => traces.length > 0),
     );
@@ -247,6 +255,7 @@ class Demo {
     this.#narrator.say("The cluster now gets four new problems, in a Job, a CronJob, a cache and an operator.");
     await createProblems(this.#stage, this.#narrator);
     using _routine = startRoutine(this.#stage);
+    await using _reporting = keepReporting(this.#stage.cluster, this.#options.log);
     await this.#stage.restartSidecar();
     // The new sidecar can date only a change that it has seen.
     await this.#untilCacheIs("fresh");

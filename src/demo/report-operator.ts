@@ -1,5 +1,5 @@
 // An operator that has no profile, and whose ServiceAccount lacks a permission.
-import { type Log, messageOf } from "../library/base/index.ts";
+import { type Log, messageOf, type Timer } from "../library/base/index.ts";
 import {
   Controller,
   defineInterval,
@@ -28,6 +28,9 @@ const reports: Resource<ObjectWithConditions> = defineResource<ObjectWithConditi
   kind: "Report",
   resource: "reports",
 });
+
+const SALES = { namespace: NAMESPACE, name: "sales" };
+const EDIT_EVERY_MS = 20_000;
 
 const Retry = defineInterval({ name: "Retry", type: "backoff", duration: "1s" });
 
@@ -59,22 +62,46 @@ export function installReports(cluster: EmbeddedCluster): void {
 
 /** Starts the operator, and gives it one Report. The cluster needs `installReports` and `OPERATOR_USERS`. */
 export function startReportOperator(cluster: EmbeddedCluster, log: Log): ReportOperator {
-  const { objects, clock } = cluster;
+  const { objects } = cluster;
   objects.create(resources.deployments, {
     metadata: { namespace: HOME, name: REPORT_OPERATOR },
     spec: { replicas: 1, template: { spec: { serviceAccountName: ACCOUNT } } },
     status: { observedGeneration: 1, replicas: 1, readyReplicas: 1 },
   });
-  objects.create(reports, { metadata: { namespace: NAMESPACE, name: "sales" } });
+  objects.create(reports, { metadata: SALES });
   const grantPermission = cluster.forbid({ user: USER, verb: "create", resource: resources.configMaps.resource });
+  const manager = startManager(cluster, log);
+  return { grantPermission, [Symbol.asyncDispose]: () => manager[Symbol.asyncDispose]() };
+}
+
+/** Starts the repaired operator again and keeps editing its Report, so that there is a time until Ready to measure. */
+export function keepReporting(cluster: EmbeddedCluster, log: Log): AsyncDisposable {
+  const manager = startManager(cluster, log);
+  let timer: Timer;
+  const editLater = (edition: number): void => {
+    timer = cluster.clock.setTimer(() => {
+      cluster.objects.patch(reports, SALES, { spec: { edition } });
+      editLater(edition + 1);
+    }, EDIT_EVERY_MS);
+  };
+  editLater(1);
+  return {
+    async [Symbol.asyncDispose]() {
+      timer.cancel();
+      await manager[Symbol.asyncDispose]();
+    },
+  };
+}
+
+function startManager(cluster: EmbeddedCluster, log: Log): Manager {
   const manager = new Manager({
     controllers: [reportController()],
     cluster: withToken(cluster.connect()),
-    env: { clock, log },
+    env: { clock: cluster.clock, log },
   });
   // A failure shows as a Report without a status.
   void manager.run({ signal: new AbortController().signal }).catch(() => {});
-  return { grantPermission, [Symbol.asyncDispose]: () => manager[Symbol.asyncDispose]() };
+  return manager;
 }
 
 /** Writes a ConfigMap for each Report. Like most operators, it copies an error into a condition, and tries again. */

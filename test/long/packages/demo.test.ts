@@ -87,7 +87,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(hook).toMatch(/ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate .*failed/m);
 
     expect(race).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*^No race/m);
-    const [, skipped] = /(\d+) reconciles .* 3 Jobs\b/.exec(skips) ?? [];
+    const [, , skipped] = /has (\d+) new Jobs[^]* (\d+) reconciles .* still \1 Jobs\b/.exec(skips) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(1);
     expect(skips).toMatch(/^ {2}stalewatch_corrected_reads_total\{.*"jobs"\} [1-9]/m);
     expect(skips).toContain(
