@@ -1,7 +1,16 @@
-import { existsSync, globSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, globSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clusterTools, describeReal, packedProduct, RealCluster } from "../../real/harness/index.ts";
+import { codeBlocks, read } from "../../docs/markdown.ts";
+import {
+  clusterTools,
+  Daemon,
+  describeReal,
+  packedProduct,
+  RealCluster,
+  requireTool,
+  reserveDefaultPorts,
+} from "../../real/harness/index.ts";
 import { FAILED_JOB_ROW, namespaceWithFailedJob } from "./installation/failed-job.ts";
 import { Machine, type Shell } from "./installation/machine.ts";
 import { loadEntryPoints, loads, runController } from "./installation/programs.ts";
@@ -35,7 +44,7 @@ describe.each([
   });
 });
 
-describeReal("other ways to install", clusterTools, () => {
+describeReal("other ways to install", [...clusterTools, "kubectl"], () => {
   let url: string;
   let cluster: RealCluster;
   let kubeconfig: string;
@@ -54,6 +63,27 @@ describeReal("other ways to install", clusterTools, () => {
     const shell = machine.shell().with({ npm_config_cache: machine.emptyFolder(), KUBECONFIG: kubeconfig });
     expect(await shell.output("npx", "--yes", source(), "jobs", "--all")).toMatch(FAILED_JOB_ROW);
     expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain("TerraformRun");
+  });
+
+  test.each([
+    ["a tarball", () => packedProduct().tarball],
+    ["a Git URL", () => url],
+  ])("the README's controller works with the package from %s", async (_, source) => {
+    await using _ports = await reserveDefaultPorts();
+    const env = { KUBECONFIG: cluster.kubeconfig({ namespace: await cluster.namespace("readme") }) };
+    const shell = machine
+      .project()
+      .with(env)
+      .withPath(dirname(requireTool("kubectl")));
+    const blocks = codeBlocks(read("README.md"));
+    const blockWith = (words: string) => blocks.find(({ text }) => text.includes(words))?.text ?? "";
+    writeFileSync(join(shell.folder, "controller.mts"), blockWith("new Manager"));
+    await shell.output("npm", "install", source());
+    const command = { command: process.execPath, args: ["controller.mts"] };
+    await using controller = new Daemon({ name: "controller", ...command, directory: shell.folder, env });
+    await controller.whenReady(async () => (await fetch("http://localhost:8443/metrics")).ok);
+    expect(await shell.output("sh", "-ec", blockWith("kubectl create configmap"))).toContain("store_resource_version");
+    await expect.poll(() => shell.output("kubectl", "get", "jobs", "-o=name"), { timeout: 60_000 }).toMatch(/hello-/);
   });
 
   test("npm pack URL creates a tarball for a global installation", async () => {
