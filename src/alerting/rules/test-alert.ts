@@ -21,7 +21,8 @@ export function testAlertGroup(requestedAt: string, settings: MixinSettings): Ru
   const rule = {
     alert: TEST_ALERT.name,
     expr,
-    labels: { severity: "warning" },
+    // Alertmanager doesn't send an alert again while it fires. Our route groups by cause, so each test is sent by itself.
+    labels: { severity: "warning", cause: `test ${requestedAt}` },
     annotations,
   };
   return { name: "stalewatch.test", rules: [rule] };

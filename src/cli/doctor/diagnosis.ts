@@ -21,6 +21,7 @@ export interface DoctorResult {
     | "alerting"
     | "route"
     | "receiver"
+    | "delivery"
     | "inhibitions"
     | "target";
   /** False if the check has failed, or if it was skipped and is one of `DELIVERY_CHECKS`. */

@@ -182,7 +182,10 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
     "the selector of routes",
     /^FAIL +route .*AlertmanagerConfig .* release=other \(monitoring.labels/m,
     () => patch("alertmanager", { alertmanagerConfigSelector: OTHER }).then(() => reload("alertmanager-stack-0")),
-    () => patch("alertmanager", { alertmanagerConfigSelector: RELEASE }).then(() => reload("alertmanager-stack-0")),
+    () =>
+      patch("alertmanager", { alertmanagerConfigSelector: { matchLabels: null } }).then(() =>
+        reload("alertmanager-stack-0"),
+      ),
   ],
   [
     "the namespace matcher",
@@ -215,6 +218,28 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   await expect
     .poll(doctor, POLLING)
     .toSatisfy((output: string) => /^ok +receiver/m.test(output) && !/^(?:FAIL|skip)/m.test(output));
+});
+
+test("a test alert is sent while the last one fires, and doctor leads to the wrong URL that it goes to", async () => {
+  const sendTest = () => upgrade(`--set=monitoring.testAlert=${Math.floor(Date.now() / 1_000)}`);
+  const setUrl = (url) =>
+    monitoring.kubectl("patch", "secret", "stalewatch-webhook", "-p", JSON.stringify({ stringData: { url } }));
+  const tests = () => webhook.received().filter((alert) => alert === "firing StalewatchTest").length;
+  const before = tests();
+  await sendTest();
+  await expect.poll(tests, POLLING).toBe(before + 1);
+  expect(await doctor()).not.toContain("delivery");
+
+  await setUrl("http://127.0.0.1:9/secret-path");
+  // Alertmanager may get the first of these before it has loaded the new URL.
+  const noteOrNextTest = async () => {
+    const command = /^note +delivery .*webhook.*: (kubectl .*)/m.exec(await doctor())?.[1];
+    if (command === undefined) await sendTest();
+    return command;
+  };
+  const command = await eventually("the note", noteOrNextTest, { timeoutMs: POLLING.timeout, everyMs: 45_000 });
+  expect((await runAsPrinted(node(), command)).output).toContain("connection refused");
+  await setUrl(webhook.url);
 });
 
 test("the PodMonitors that doctor prints get two plain operators scraped, one with the guide's token", async () => {

@@ -6,7 +6,7 @@ generated: {
     {
       "alert": "StalewatchTest",
       "expr": "group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}) and on () (vector(time()) < {{ $.requestedAt }} + 900)",
-      "labels": {"severity":"warning"},
+      "labels": {"severity":"warning","cause":"test {{ $.requestedAt }}"},
       "annotations": {"summary":"Stalewatch's alerts reach this receiver","description":"This is a test, and needs no action. It ends 15 minutes after the time in the Helm value monitoring.testAlert."},
     },
   ],

@@ -20,6 +20,7 @@ import {
 import { shell } from "../../../cluster/findings/index.ts";
 import { type ObjectSelector, listAll, matchesSelector, OWN_LABEL, formatSelector } from "../../../sidecar/index.ts";
 import { type DoctorResult, skipped } from "../diagnosis.ts";
+import { examineDelivery } from "./delivery.ts";
 import { type AlertSender, sendsTo, type ClusterApis } from "./destinations.ts";
 import { examineInhibitions } from "./inhibitions.ts";
 import { isBeingPickedUp, TAKES_A_WHILE } from "./prometheus.ts";
@@ -99,6 +100,7 @@ export async function* examineAlertmanagers(
     const status = await apis.get("alertmanager", alertmanager, "api/v2/status");
     const isNew = route !== undefined && isBeingPickedUp(route, sources.clock.now());
     yield* examineStatus(status, { alertmanager, route, routeNamespace, isNew }, labels);
+    yield* await examineDelivery(alertmanager, apis);
   }
 }
 

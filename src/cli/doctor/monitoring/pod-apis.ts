@@ -9,6 +9,7 @@ import {
   type Resource,
   whyFailed,
 } from "../../../library/kube/index.ts";
+import { kubectl, shellQuoted } from "../../../cluster/findings/index.ts";
 import { listAll } from "../../../sidecar/index.ts";
 import { HttpClient } from "../../../lag/targets/index.ts";
 
@@ -47,6 +48,19 @@ const SHARD_LABEL = "operator.prometheus.io/shard";
 type ServerName = keyof typeof PORTS;
 type ServerPod = DeepReadonly<AddressedPod>;
 
+/** The body of a successful response, or why there is none. */
+type Reply = { readonly text: string } | string;
+
+/** Returns the command that prints the end of the log of a Prometheus or an Alertmanager. */
+export function logsCommand(program: ServerName, server: DeepReadonly<KubeObject>): string {
+  return kubectl(server)`logs --tail=30 -l ${{ word: shellQuoted(podSelector(program, server)) }}`;
+}
+
+function podSelector(program: ServerName, { metadata }: DeepReadonly<KubeObject>): string {
+  const name = program === "prometheus" ? " in (prometheus,prometheus-agent)" : `=${program}`;
+  return `app.kubernetes.io/name${name},app.kubernetes.io/instance=${metadata.name}`;
+}
+
 /**
  * Reads the HTTP API of a Prometheus or Alertmanager pod. It tries the API server's proxy first, which works from a
  * laptop, and then the pod's IP address, which works inside the cluster without a permission for the proxy.
@@ -60,6 +74,10 @@ export class PodApis {
 
   /** Returns the JSON of one pod, or why that is impossible. */
   async get(program: ServerName, server: MonitoringServer, apiPath: string): Promise<Json | string> {
+    return jsonOf(await this.getText(program, server, apiPath));
+  }
+
+  async getText(program: ServerName, server: MonitoringServer, apiPath: string): Promise<Reply> {
     const pods = await this.pods(program, server);
     return typeof pods === "string" ? pods : await this.#ask(program, server, pods[0], apiPath);
   }
@@ -75,17 +93,18 @@ export class PodApis {
       const shard = pod.metadata.labels?.[SHARD_LABEL] ?? pod.metadata.name;
       if (!shards.has(shard)) shards.set(shard, pod);
     }
-    return await Promise.all(Array.from(shards.values(), (pod) => this.#ask("prometheus", server, pod, apiPath)));
+    const replies = Array.from(shards.values(), (pod) => this.#ask("prometheus", server, pod, apiPath));
+    return (await Promise.all(replies)).map(jsonOf);
   }
 
   /** Returns the pods that run, or why there are none. */
   async pods(
     program: ServerName,
-    { metadata }: DeepReadonly<KubeObject>,
+    server: DeepReadonly<KubeObject>,
   ): Promise<readonly [ServerPod, ...ServerPod[]] | string> {
     const { client, signal } = this.#options;
-    const { namespace = "", name } = metadata;
-    const labelSelector = `app.kubernetes.io/name in (${program},${program}-agent),app.kubernetes.io/instance=${name}`;
+    const { namespace = "" } = server.metadata;
+    const labelSelector = podSelector(program, server);
     const pods = await listAll(client, addressedPods, { namespace, labelSelector, signal }).catch(whyFailed);
     if (typeof pods === "string") return `its pods cannot be listed: ${pods}`;
     const [first, ...others] = pods.filter(({ status }) => status?.phase === "Running");
@@ -97,7 +116,7 @@ export class PodApis {
     { metadata, spec }: MonitoringServer,
     pod: ServerPod,
     apiPath: string,
-  ): Promise<Json | string> {
+  ): Promise<Reply> {
     const { namespace = "" } = metadata;
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(
@@ -109,16 +128,16 @@ export class PodApis {
     return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`)).catch(describeNoResponse);
   }
 
-  async #throughServer(path: string): Promise<Json | string> {
+  async #throughServer(path: string): Promise<Reply> {
     const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
     const { status, body } = await this.#options.cluster.transport.exchange(request);
-    return parseResponse(status, await text(body));
+    return replyOf(status, await text(body));
   }
 
-  async #directly(url: URL): Promise<Json | string> {
+  async #directly(url: URL): Promise<Reply> {
     await using http = new HttpClient();
     return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
-      parseResponse(statusCode, await text(body)),
+      replyOf(statusCode, await text(body)),
     );
   }
 
@@ -132,7 +151,12 @@ function describeNoResponse(error: unknown): string {
 }
 
 /** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
-function parseResponse(status: number, body: string): Json | string {
-  const json = status === 200 ? parseJson(body) : undefined;
-  return isRecord(json) ? json : `its API returns status ${status} without JSON`;
+function replyOf(status: number, body: string): Reply {
+  return status === 200 ? { text: body } : `its API returns status ${status}`;
+}
+
+function jsonOf(reply: Reply): Json | string {
+  if (typeof reply === "string") return reply;
+  const json = parseJson(reply.text);
+  return isRecord(json) ? json : "its API doesn't return JSON";
 }

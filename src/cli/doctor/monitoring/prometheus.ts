@@ -4,7 +4,7 @@ import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { quoted } from "../../../cluster/findings/index.ts";
 import type { SelectedObject, TitledReader } from "../../../sidecar/index.ts";
 import { type DoctorResult, skipped } from "../diagnosis.ts";
-import type { PodApis } from "./pod-apis.ts";
+import { logsCommand, type PodApis } from "./pod-apis.ts";
 
 export const TAKES_A_WHILE = "a change can take three minutes to take effect";
 const PICKUP_MS = 3 * 60_000;
@@ -51,12 +51,16 @@ export async function examineScrape(
   if (!down && (targets.length > 0 || isBeingPickedUp(object, now)))
     return skipped(check, `${reader.title} has not scraped the sidecar yet`);
   if (!down) {
-    const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus is allowed to list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
+    const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus is allowed to list pods, services and endpoints in namespace ${metadata.namespace}; ${refusalsInLog(reader)}`;
     return { check, ok: false, message: `${reader.title} has no target from ${title}`, remedy };
   }
   const error = String(down["lastError"]);
   const remedy = REMEDIES.find(([pattern]) => pattern.test(error))?.[1] ?? "check that the sidecar's pod is ready";
   return { check, ok: false, message: `${reader.title} cannot scrape the sidecar (${quoted(error)})`, remedy };
+}
+
+function refusalsInLog(reader: TitledReader): string {
+  return `${TAKES_A_WHILE}, and its log shows any refusal: ${logsCommand("prometheus", reader)}`;
 }
 
 /** Returns why some shards have not responded. Each has only its own targets, so a target is missing only if all have. */
@@ -84,7 +88,7 @@ export async function examineAlerting(reader: TitledReader, apis: PodApis): Prom
     return { diagnosis: { check, ok: true, message }, hosts: active.flatMap(({ url }) => hostOf(String(url)) ?? []) };
   }
   const remedy = reader.spec?.alerting?.alertmanagers?.length
-    ? `check that the Alertmanager in its spec.alerting is running; ${TAKES_A_WHILE}`
+    ? `check that the Alertmanager in its spec.alerting is running, and that this Prometheus is allowed to list endpoints in that namespace; ${refusalsInLog(reader)}`
     : "set its spec.alerting.alertmanagers (alertmanager.enabled in kube-prometheus-stack)";
   const message = `${reader.title} does not send its alerts to any Alertmanager`;
   return { diagnosis: { check, ok: false, message, remedy }, hosts: [] };

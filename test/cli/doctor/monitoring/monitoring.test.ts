@@ -58,6 +58,8 @@ interface Installation {
   readonly minutesOld?: number;
   /** The result of a query for `up`. */
   readonly up?: readonly object[];
+  /** What Alertmanager exports. */
+  readonly metrics?: string;
   /** What Alertmanager has loaded. */
   readonly config: object | string;
 }
@@ -169,22 +171,24 @@ function allowStatus(cluster: EmbeddedCluster, resource: string): void {
 /** Responses for the pods of Prometheus and Alertmanager. */
 function withPodApis(
   others: Transport,
-  { targets, shardTargets, activeAlertmanagers, config, up = [] }: Installation,
+  { targets, shardTargets, activeAlertmanagers, config, metrics, up = [] }: Installation,
 ): Transport {
   const original = typeof config === "string" ? config : stringify(config);
-  const responses: Record<string, object> = {
+  const responses: Record<string, object | string | undefined> = {
     "prometheus:9090/proxy/api/v1/targets": { data: { activeTargets: targets } },
     "prometheus:9090/proxy/api/v1/query": { data: { result: up } },
     "shard:9090/proxy/api/v1/targets": { data: { activeTargets: shardTargets } },
     "prometheus:9090/proxy/api/v1/status/config": { data: { yaml: "global: {external_labels: {shard: 0}}" } },
     "prometheus:9090/proxy/api/v1/alertmanagers": { data: { activeAlertmanagers } },
     "alertmanager:9093/proxy/api/v2/status": { config: { original } },
+    "alertmanager:9093/proxy/metrics": metrics,
   };
   return {
     async exchange(request) {
       const response = responses[/\/pods\/([^?]+)/.exec(request.path)?.[1] ?? ""];
       if (!response) return await others.exchange(request);
-      return { status: 200, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(response))]) };
+      const text = typeof response === "string" ? response : JSON.stringify(response);
+      return { status: 200, headers: {}, body: Readable.from([Buffer.from(text)]) };
     },
     close: () => others.close(),
   };
@@ -246,6 +250,21 @@ describe("the way of an alert", () => {
       [true, "inhibitions", expect.stringContaining("does not hide warnings")],
     ]);
     expect(found.filter(({ values }) => values)).toEqual([]);
+  });
+
+  it("has a note for each kind of receiver that Alertmanager has failed to notify", async () => {
+    const metrics = `alertmanager_notification_requests_total{integration="webhook",receiver_name="a"} 7
+alertmanager_notification_requests_total{integration="webhook",receiver_name="b"} 2
+alertmanager_notification_requests_failed_total{integration="webhook",receiver_name="a"} 6
+alertmanager_notification_requests_total{integration="slack"} 5
+alertmanager_notification_requests_failed_total{integration="slack"} 0
+`;
+    const message = expect.stringMatching(
+      / 6 of its 9 attempts .*webhook.*kubectl -n monitoring logs .*instance=main'$/,
+    );
+    expect((await diagnoses({ metrics })).filter(({ check }) => check === "delivery")).toEqual([
+      { check: "delivery", ok: true, note: true, message },
+    ]);
   });
 
   it.each<[string, Partial<Installation>, DoctorResult["check"][], string]>([
@@ -372,7 +391,7 @@ describe("Prometheus", () => {
 
   it.each([
     [[], "set its spec.alerting.alertmanagers"],
-    [HEALTHY.alerting, "check that the Alertmanager in its spec.alerting is running"],
+    [HEALTHY.alerting, "is running, and that this Prometheus is allowed to list endpoints"],
   ])("reaches no Alertmanager with %j, which ends the way", async (alerting, remedy) => {
     const found = await diagnoses({ alerting, activeAlertmanagers: [] });
     expect(found.at(-1)).toEqual(
