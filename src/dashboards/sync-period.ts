@@ -75,8 +75,9 @@ function busy(work: string, among?: string): readonly string[] {
 const API_CALLS = `${queueAsController(`workqueue_adds_total{${QUEUE}}`)} ^ 0
   * on (${INSTANCE}) group_left () max by (${INSTANCE}) (${rateOf("rest_client_requests_total", CLUSTER, "code, method, host")})`;
 
+/** Only a controller's column grows, because a program's name can wrap at its hyphens. */
 const NAMES: readonly ColumnSpec[] = [
-  { heading: "Program", label: "program", width: 165, grows: true },
+  { heading: "Program", label: "program", width: 165 },
   { heading: "Namespace", label: "namespace", width: 120 },
   {
     heading: "Controller",

@@ -3520,7 +3520,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Namespace"},
@@ -3896,7 +3896,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.minWidth","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
