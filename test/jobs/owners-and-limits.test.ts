@@ -45,6 +45,16 @@ describe("a Job without history", () => {
     ).toBe(state);
   });
 
+  it.each([
+    [{ kind: "CronJob", name: "export" }, "long-running"],
+    [{ kind: "CronJob", name: "other" }, undefined],
+    [{ kind: "Backup", name: "export" }, undefined],
+  ])("of %j gives a CronJob without a namespace the problem %s", (owner, problem) => {
+    const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);
+    const cronJob = { key: "export", status: { namespace: "", name: "export", state: "running", runs: [] } };
+    expect(withFindings([cronJob], [{ ...finding, owner, mayBeHealthy: false }])[0].status.problem).toBe(problem);
+  });
+
   it("follows a shorter threshold of the user, and changes the exit code once it is critical", () => {
     const rules = [{ check: "long-running", ages: { warningMs: 2 * HOUR * 1_000, criticalMs: 4 * HOUR * 1_000 } }];
     const results = [2 * HOUR - 1, 2 * HOUR, 4 * HOUR, 13 * HOUR].map((seconds) => {

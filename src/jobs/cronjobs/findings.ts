@@ -17,11 +17,17 @@ export interface KeyedSummary {
  * first. `findings` must be sorted worst first.
  */
 export function withFindings(cronJobs: readonly KeyedSummary[], findings: readonly Finding[]): readonly KeyedSummary[] {
-  const byCronJob = Map.groupBy(findings.filter(changesExitCode), cronJobOf);
+  const problems = findings.filter(changesExitCode);
+  const byCronJob = Map.groupBy(problems, cronJobOf);
   const byUrgency: KeyedSummary[][] = [];
   for (const cronJob of cronJobs) {
-    const own = byCronJob.get(cronJob.key);
-    const described = own ? { key: cronJob.key, status: withProblem(cronJob.status, own) } : cronJob;
+    const { namespace, name } = cronJob.status;
+    // An edited dump may only have the namespace on the CronJob's Jobs.
+    const own =
+      namespace === ""
+        ? problems.filter(({ owner }) => owner.kind === "CronJob" && owner.name === name)
+        : byCronJob.get(cronJob.key);
+    const described = own?.length ? { key: cronJob.key, status: withProblem(cronJob.status, own) } : cronJob;
     (byUrgency[2 * cronJobStates.indexOf(described.status.state) + Number(!described.status.stuckRuns)] ??= []).push(
       described,
     );
