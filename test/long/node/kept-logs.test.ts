@@ -47,7 +47,8 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
         const namespace = await NodeNamespace.create(node(), name);
         for (let run = 0; run < RUNS; run++) {
           const job = `work-${"abcdefghij"[run]}`;
-          await namespace.createJob(job, draft);
+          // Otherwise, each Job would continue the work of the one before it, and replace its failure.
+          await namespace.createJob(job, { ...draft, metadata: { annotations: { "stalewatch.dev/workload": job } } });
           if (name === "kept-deadline") {
             // A deadline from the start could pass before a busy node has started the container.
             await namespace.podIn("Running");
