@@ -136,7 +136,7 @@ const shortSyncPeriod: Fault = {
   notifies: "platform StalewatchQueueNotDraining",
   text: /^.*orders.*shop-operator.*\n.*stalewatch tune/,
   shows:
-    /Controllers\n {4}shop-operator \| orders \| Recommended: (\d\d s|[\d.]+ min) \| Period: 1 s .*Busy: ([89]\d|1\d\d)%/,
+    /Controllers\n {4}shop-operator \| orders \| Busy: ([89]\d|1\d\d)% .* Period: 1 s \| Recommended: (\d\d s|[\d.]+ min)/,
   inject: (monitored) => monitored.startOrders("1s"),
   fix: (monitored) => monitored.startOrders("20s"),
 };
