@@ -55,6 +55,17 @@ describe("a Job without history", () => {
     expect(withFindings([cronJob], [{ ...finding, owner, mayBeHealthy: false }])[0].status.problem).toBe(problem);
   });
 
+  it.each([
+    ["shop", "long-running"],
+    ["other", undefined],
+  ])("in namespace %j gives the CronJob shop/export the problem %s", (namespace, problem) => {
+    const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);
+    const cronJob = { key: "shop/export", status: { namespace: "shop", name: "export", state: "running", runs: [] } };
+    const owner = { kind: "CronJob", name: "export" };
+    const moved = { ...finding, object: { ...finding.object, namespace }, owner, mayBeHealthy: false };
+    expect(withFindings([cronJob], [moved])[0].status.problem).toBe(problem);
+  });
+
   it("follows a shorter threshold of the user, and changes the exit code once it is critical", () => {
     const rules = [{ check: "long-running", ages: { warningMs: 2 * HOUR * 1_000, criticalMs: 4 * HOUR * 1_000 } }];
     const results = [2 * HOUR - 1, 2 * HOUR, 4 * HOUR, 13 * HOUR].map((seconds) => {

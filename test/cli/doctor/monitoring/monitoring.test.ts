@@ -60,6 +60,10 @@ interface Installation {
   readonly up?: readonly object[];
   /** What Alertmanager exports. */
   readonly metrics?: string;
+  /** What Alertmanager returns instead of its status. */
+  readonly reply?: { readonly status: number; readonly text: string };
+  /** The name label of the Prometheus pod. */
+  readonly prometheusName?: string;
   /** What Alertmanager has loaded. */
   readonly config: object | string;
 }
@@ -122,7 +126,7 @@ function install(cluster: EmbeddedCluster, installation: Installation): void {
   }
   // The pods have no podIP, so only the API server is asked.
   for (const name of ["prometheus", "alertmanager", ...(shardTargets ? ["shard"] : [])]) {
-    const program = name === "shard" ? "prometheus" : name;
+    const program = name === "alertmanager" ? name : (installation.prometheusName ?? "prometheus");
     const labels = { "app.kubernetes.io/name": program, "app.kubernetes.io/instance": "main" };
     const podIPs = name === "alertmanager" ? [{ ip: "192.0.2.1" }, { ip: "2001:db8::1" }] : [];
     const status = { phase: name === pending ? "Pending" : "Running", podIPs };
@@ -171,7 +175,7 @@ function allowStatus(cluster: EmbeddedCluster, resource: string): void {
 /** Responses for the pods of Prometheus and Alertmanager. */
 function withPodApis(
   others: Transport,
-  { targets, shardTargets, activeAlertmanagers, config, metrics, up = [] }: Installation,
+  { targets, shardTargets, activeAlertmanagers, config, metrics, reply, up = [] }: Installation,
 ): Transport {
   const original = typeof config === "string" ? config : stringify(config);
   const responses: Record<string, object | string | undefined> = {
@@ -185,6 +189,8 @@ function withPodApis(
   };
   return {
     async exchange(request) {
+      if (reply && request.path.endsWith("/api/v2/status"))
+        return { status: reply.status, headers: {}, body: Readable.from([Buffer.from(reply.text)]) };
       const response = responses[/\/pods\/([^?]+)/.exec(request.path)?.[1] ?? ""];
       if (!response) return await others.exchange(request);
       const text = typeof response === "string" ? response : JSON.stringify(response);
@@ -252,6 +258,10 @@ describe("the way of an alert", () => {
     expect(found.filter(({ values }) => values)).toEqual([]);
   });
 
+  it("is confirmed if the pods of Prometheus are labeled as agents", async () => {
+    expect(await problems({ prometheusName: "prometheus-agent" })).toEqual([]);
+  });
+
   it("has a note for each kind of receiver that Alertmanager has failed to notify", async () => {
     const metrics = `alertmanager_notification_requests_total{integration="webhook",receiver_name="a"} 7
 alertmanager_notification_requests_total{integration="webhook",receiver_name="b"} 2
@@ -280,6 +290,8 @@ alertmanager_notification_requests_failed_total{integration="slack"} 0
     ["AlertmanagerConfigs are forbidden", { forbidden: "alertmanagerconfigs" }, ["route"], "forbidden"],
     ["another Alertmanager is used", { alerting: [{ namespace: "other" }] }, ["route"], "not managed by Prometheus"],
     ["Alertmanager does not run", { pending: "alertmanager" }, ["receiver"], "none of its pods is running"],
+    ["the proxy refuses", { reply: { status: 403, text: "{}" } }, ["receiver"], "status 403"],
+    ["a login page responds", { reply: { status: 200, text: "<html>" } }, ["receiver"], "return JSON"],
     ["the configuration is not YAML", { config: `url: [${SECRET_URL}` }, ["receiver"], "cannot be evaluated"],
     ["a pattern works only in Go", { config: configWith(['a=~"(?P<b>c)"']) }, ["receiver"], "cannot be evaluated"],
   ])("is neither confirmed nor broken if %s", async (_, change, checks, why) => {

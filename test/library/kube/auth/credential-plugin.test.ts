@@ -192,6 +192,7 @@ it.each([
   ["KUBECTL_KUBERC=false", { credentialPluginPolicy: "DenyAll" }, { KUBECTL_KUBERC: "false" }, undefined],
   ["DenyAll", { credentialPluginPolicy: "DenyAll" }, {}, "isn't allowed"],
   ["a namesake in the list", allowing({ command: `/opt/${basename(process.execPath)}` }), {}, "isn't allowed"],
+  ["an entry without a command", allowing({}), {}, "isn't allowed"],
   ["a list without its policy", { credentialPluginAllowlist: [{ command: "aws" }] }, {}, "isn't allowed"],
   ["a misspelled policy", { credentialPluginPolicy: "denyall" }, {}, "isn't allowed"],
   ["broken YAML", "credentialPluginPolicy: [", {}, "isn't YAML"],
