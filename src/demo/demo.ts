@@ -13,7 +13,7 @@ import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problem
 import { raceOfRunner } from "./race.ts";
 import { keepReporting, REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
 import { startRoutine } from "./routine.ts";
-import { readRunnerMetrics, type RunnerMetrics } from "./runner-metrics.ts";
+import { readRunnerMetrics, type RunnerMetrics, skipOutcome } from "./runner-metrics.ts";
 import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage } from "./stage.ts";
 
 export interface DemoOptions extends CommandLine {
@@ -87,13 +87,12 @@ class Demo {
     const runs: string[] = [...RUNS];
     createTerraformRuns(cluster, runs);
     await this.#narrator.until("skipped reconciles", async () => {
-      const { skips, corrected } = await scrape();
-      if (Math.min(jobsOfRuns(cluster).length, corrected) < runs.length) return false;
-      if (skips > 0) return true;
-      // A reconcile is only skipped in the quarter of a second after a write, which a busy machine can miss.
-      runs.push(`report-${runs.length}`);
-      createTerraformRuns(cluster, runs.slice(-1));
-      return false;
+      const outcome = skipOutcome(await scrape(), { runs: runs.length, jobs: jobsOfRuns(cluster).length });
+      if (outcome === "missed") {
+        runs.push(`report-${runs.length}`);
+        createTerraformRuns(cluster, runs.slice(-1));
+      }
+      return outcome === "skipped";
     });
     const created = jobsOfRuns(cluster).length;
     const cached = (await this.#runnerJobs())?.objects;

@@ -34,3 +34,15 @@ export async function readRunnerMetrics({ urls }: Stage, narrator: Narrator): Pr
     }),
   };
 }
+
+/**
+ * Says how far the controller has come with `runs` TerraformRuns and a stale cache. A reconcile is only skipped in the
+ * quarter of a second after a write, which a busy machine can miss.
+ */
+export function skipOutcome(
+  { skips, corrected }: Pick<RunnerMetrics, "skips" | "corrected">,
+  { runs, jobs }: { readonly runs: number; readonly jobs: number },
+): "working" | "skipped" | "missed" {
+  if (Math.min(jobs, corrected) < runs) return "working";
+  return skips > 0 ? "skipped" : "missed";
+}
