@@ -80,7 +80,8 @@ export function keepReporting(cluster: EmbeddedCluster, log: Log): AsyncDisposab
   let timer: Timer;
   const editLater = (edition: number): void => {
     timer = cluster.clock.setTimer(() => {
-      cluster.objects.patch(reports, SALES, { spec: { edition } });
+      // The user may have deleted it while looking around.
+      if (cluster.objects.get(reports, SALES)) cluster.objects.patch(reports, SALES, { spec: { edition } });
       editLater(edition + 1);
     }, EDIT_EVERY_MS);
   };
