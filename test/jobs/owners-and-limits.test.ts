@@ -57,6 +57,7 @@ describe("a Job without history", () => {
 
   it.each([
     ["shop", "long-running"],
+    ["", "long-running"],
     ["other", undefined],
   ])("in namespace %j gives the CronJob shop/export the problem %s", (namespace, problem) => {
     const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);

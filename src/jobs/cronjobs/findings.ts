@@ -22,11 +22,11 @@ export function withFindings(cronJobs: readonly KeyedSummary[], findings: readon
   const byUrgency: KeyedSummary[][] = [];
   for (const cronJob of cronJobs) {
     const { namespace, name } = cronJob.status;
-    // An edited dump may only have the namespace on the CronJob's Jobs.
+    // An edited dump may only have the namespace on the CronJob's Jobs, or only on the CronJob.
     const own =
       namespace === ""
         ? problems.filter(({ owner }) => owner.kind === "CronJob" && owner.name === name)
-        : byCronJob.get(cronJob.key);
+        : (byCronJob.get(cronJob.key) ?? byCronJob.get(name));
     const described = own?.length ? { key: cronJob.key, status: withProblem(cronJob.status, own) } : cronJob;
     (byUrgency[2 * cronJobStates.indexOf(described.status.state) + Number(!described.status.stuckRuns)] ??= []).push(
       described,
