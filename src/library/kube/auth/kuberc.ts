@@ -21,7 +21,7 @@ export async function whyForbidden(command: string): Promise<string | undefined>
     return `can't be checked against ${file}: ${problem}`;
   }
   const policy = preference["credentialPluginPolicy"] || "AllowAll";
-  const allowed = recordsIn(preference["credentialPluginAllowlist"]).map((entry) => entry["command"] ?? entry["name"]);
+  const allowed = recordsIn(preference["credentialPluginAllowlist"]).map((entry) => entry["command"] || entry["name"]);
   const isListed = allowed.some((one) => typeof one === "string" && pathOf(one) === pathOf(command));
   // A list without its policy is a mistake that kubectl rejects too.
   const isAllowed = policy === "Allowlist" ? isListed : policy === "AllowAll" && allowed.length === 0;

@@ -188,6 +188,7 @@ it.each([
   ["AllowAll", { credentialPluginPolicy: "AllowAll" }, {}, undefined],
   ["its path in the list", allowing({ command: process.execPath }), {}, undefined],
   ["its name in the list", allowing({ name: basename(process.execPath) }), {}, undefined],
+  ["its name beside an empty command", allowing({ command: "", name: basename(process.execPath) }), {}, undefined],
   ["KUBERC=off", { credentialPluginPolicy: "DenyAll" }, { KUBERC: "off" }, undefined],
   ["KUBECTL_KUBERC=false", { credentialPluginPolicy: "DenyAll" }, { KUBECTL_KUBERC: "false" }, undefined],
   ["DenyAll", { credentialPluginPolicy: "DenyAll" }, {}, "isn't allowed"],
