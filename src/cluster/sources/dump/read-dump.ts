@@ -65,7 +65,7 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
       options.onProgress?.(progress);
     };
     const unpacked = new UnpackedSize(() => file.size || read);
-    const reading = { ...options, dump, unpacked, isInArchive: false, isInXz: false };
+    const reading = { ...options, dump, unpacked, isInArchive: false, isInTar: false, isInXz: false };
     await readInput({ ...file, open: () => withProgress(file, dump, { ...options, onProgress }) }, reading);
   }
   dump.end();
@@ -132,6 +132,7 @@ interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expect
   readonly dump: Dump;
   readonly unpacked: UnpackedSize;
   readonly isInArchive: boolean;
+  readonly isInTar: boolean;
   readonly isInXz: boolean;
 }
 
@@ -144,11 +145,12 @@ function isCutArchive({ name }: DumpInput, start: string): boolean {
 }
 
 async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
-  const { dump, signal, isInArchive, isInXz } = reading;
+  const { dump, signal, isInArchive, isInTar, isInXz } = reading;
   try {
     const content = await decompressed(file.open(), { xz: !isInXz });
     const { start, close, usesXz = false, isCompressed } = content;
-    const bytes = reading.unpacked.counted(content.bytes);
+    // A plain file has already been counted as part of its tar archive.
+    const bytes = isInTar && !isCompressed ? content.bytes : reading.unpacked.counted(content.bytes);
     try {
       if (!isCompressed && isCutArchive(file, start)) throw new Error("unexpected end of file");
       const format = archiveFormat(start);
@@ -163,7 +165,7 @@ async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
         );
       } else {
         const files = format === "tar" ? tarFiles(bytes) : zipFiles(file.path ?? bytes);
-        await readArchive(file, files, { ...reading, isInArchive: true, isInXz: usesXz });
+        await readArchive(file, files, { ...reading, isInArchive: true, isInTar: format === "tar", isInXz: usesXz });
       }
     } finally {
       await close();

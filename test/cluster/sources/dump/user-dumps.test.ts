@@ -62,6 +62,21 @@ describe("a small file that unpacks to a huge one", () => {
     expect(dump.kept).toBe(1);
   });
 
+  it("is refused as compressed files in a tar archive", async () => {
+    const file = Buffer.concat([gzipSync(jsonList([])), ...spaces.slice(0, 4)]);
+    const files = Array.from({ length: 140 }, (_, index) => [`${index}.json.gz`, file]);
+    const dump = await dumpOf(await tar(Object.fromEntries(files)));
+    expect(dump.unread.list()).toMatchObject([{ required: true, message: expect.stringContaining(REFUSAL) }]);
+  });
+
+  it("is read as a tar archive below the limit, because its files only count once", async () => {
+    const padded = `${jsonList([])}${" ".repeat(2 ** 20)}`;
+    const entry = gzipSync((await tar({ "empty.json": padded })).subarray(0, -1_024));
+    const last = gzipSync(await tar({ "jobs.json": jsonList([job]) }));
+    const dump = await dumpOf(Buffer.concat([...Array(260).fill(entry), last]));
+    expect(dump.kept).toBe(1);
+  });
+
   it("is refused as a recording, with its name", async () => {
     const first = JSON.stringify({ at: "2026-01-02T03:20:05Z", type: "ADDED", object: job });
     const folder = folderOf({ "night.ndjson.gz": Buffer.concat([gzipSync(`${first}\n`), ...spaces]) });
