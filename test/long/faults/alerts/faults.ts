@@ -97,7 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager( \| \S+)? \| Cache lagging \| pods cache: /,
+  shows: /Cache lagging \| kube-controller-manager \| kube-system \| pods cache: /,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^.*kube-controller-manager .*\bpods\b/,
-  shows: /kube-controller-manager( \| \S+)? \| Cache stalled \| pods cache: /,
+  shows: /Cache stalled \| kube-controller-manager \| kube-system \| pods cache: /,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };
@@ -115,7 +115,7 @@ const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
   text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
-  shows: /Lease \| kube-controller-manager [^]*\n {4}kube-controller-manager .*Not working \| Lease .* has no leader/,
+  shows: /Lease \| kube-controller-manager [^]*\n {4}Not working \| kube-controller-manager .*Lease .* has no leader/,
   async inject(monitored) {
     const { cluster, controllerManager } = monitored;
     // With the real thresholds, the Lease is reported first, then the Jobs, and then the alert fires and counts them. The
