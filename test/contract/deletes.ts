@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Reply, type Client, configMap, idleJob, type Json, names, pod } from "./target.ts";
+import { type Reply, type Client, configMap, idleJob, isReleaseFrom, type Json, names, pod } from "./target.ts";
 
 const FINALIZER = "contract.test/hold";
 
@@ -37,7 +37,7 @@ export function deletesContract(client: () => Promise<Client>): void {
       expect(json).toEqual({
         kind: "Status",
         apiVersion: "v1",
-        metadata: {},
+        metadata: isReleaseFrom(api.target, 38) ? { resourceVersion: expect.stringMatching(/^\d+$/) as string } : {},
         status: "Success",
         details: { name: "a", group: "batch", kind: "jobs", uid: metadata.uid as string },
       });
@@ -99,18 +99,20 @@ export function deletesContract(client: () => Promise<Client>): void {
       expect((await api.get(`${api.jobs}/a`)).status).toBe(404);
     });
 
-    test("end with a write whose response has the old resourceVersion, unlike the DELETED event", async () => {
+    test("end with a write whose response has the resourceVersion of the DELETED event, or the old one before 1.38", async () => {
       const api = await client();
       await api.create(api.configMaps, configMap("a", { finalizers: [FINALIZER] }));
       const { resourceVersion } = (await remove(api, `${api.configMaps}/a`)).json.metadata;
       const watch = await api.watch(`${api.configMaps}?watch=1&resourceVersion=${resourceVersion as string}`);
       const { metadata } = await api.patch(`${api.configMaps}/a`, { metadata: { finalizers: [] } });
-      expect(metadata).toMatchObject({ resourceVersion, deletionGracePeriodSeconds: 0 });
+      expect(metadata).toMatchObject({ deletionGracePeriodSeconds: 0 });
       expect(metadata.deletionTimestamp).toBeDefined();
       expect(metadata.finalizers).toBeUndefined();
       await api.until("the end", () => watch.types.includes("DELETED"));
       watch.stop();
-      expect(watch.frames[0]?.object.metadata.resourceVersion).not.toBe(resourceVersion);
+      const deletedAt = watch.frames[0]?.object.metadata.resourceVersion;
+      expect(deletedAt).not.toBe(resourceVersion);
+      expect(metadata.resourceVersion).toBe(isReleaseFrom(api.target, 38) ? deletedAt : resourceVersion);
     });
 
     test("make a second delete a no-op", async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Client, configMap, idleJob, type Json } from "./target.ts";
+import { type Client, configMap, idleJob, isReleaseFrom, type Json } from "./target.ts";
 
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
@@ -46,11 +46,11 @@ export function readsContract(client: () => Promise<Client>): void {
       });
     });
 
-    test("returns 404 as plain text for an unknown group", async () => {
+    test("returns 404 for an unknown group, as plain text before 1.38", async () => {
       const api = await client();
       const { status, headers, bytes } = await api.get("/apis/nonsense.test/v1/things");
       expect(status).toBe(404);
-      expect(headers["content-type"]).toMatch(/^text\/plain/);
+      expect(headers["content-type"]).toMatch(isReleaseFrom(api.target, 38) ? /^application\/json/ : /^text\/plain/);
       expect(bytes.toString()).toContain("404 page not found");
     });
 

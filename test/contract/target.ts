@@ -256,3 +256,8 @@ export function names({ json }: Reply): string[] {
 export function isAtLeast(version: string, floor: string): boolean {
   return BigInt(version) >= BigInt(floor);
 }
+
+/** Whether the server is Kubernetes 1.MINOR or newer. */
+export function isReleaseFrom({ release }: ContractTarget, minor: number): boolean {
+  return Number(release.split(".")[1]) >= minor;
+}

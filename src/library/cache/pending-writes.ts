@@ -198,7 +198,7 @@ export class PendingWrites<T extends KubeObject> {
     if ((effect === "unselected" && !this.#mayHold(key)) || this.#ignores(metadata)) return NONE;
     const isSelected = effect === "stored" || (effect !== "unselected" && !this.#options.scope.fieldSelector);
     const change = this.#changeOf(metadata, isSelected);
-    // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
+    // If the write has removed the last finalizer and so the object, the response has the old resourceVersion before 1.38.
     const isFinalized = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length;
     const arrival = isFinalized
       ? deletionOf(metadata.uid, "finalized", change.isCertain ? change.version : "")

@@ -6,14 +6,20 @@ import { openUnknown, PROTOBUF } from "./wire/protobuf-envelope.ts";
 
 /** Longer error bodies are pages of a proxy. */
 const MAX_ERROR_BODY = 1 << 20;
+/** What the API server says if it serves no type of a group: in a Status since 1.38, and in plain text before. We use client-go's words. */
+const NO_GROUP = "404 page not found";
 const CHECK_ADDRESS = "check the address of the API server and any proxy in front of it";
 
 /** Converts a response with a status other than 2xx into an error. */
 export async function responseError(response: ExchangeResponse, subject: Subject, codec: Codec): Promise<ApiError> {
   const bytes = await readBody(response.body, MAX_ERROR_BODY);
   const raw = statusIn(response, bytes);
-  const status = raw ? codec.status(raw) : { message: bytes.length > 0 ? describePage(bytes) : "" };
-  return statusError(status, subject, { code: response.status, retryAfterMs: retryAfterOf(response) });
+  const status = raw ? codec.status(raw) : { message: describePage(bytes) };
+  const reworded = status.message === NO_GROUP && { message: "the server could not find the requested resource" };
+  return statusError({ ...status, ...reworded }, subject, {
+    code: response.status,
+    retryAfterMs: retryAfterOf(response),
+  });
 }
 
 /** Finds the Status object in JSON or protobuf. Returns undefined for a proxy's page. */
@@ -70,10 +76,9 @@ function isJson(response: ExchangeResponse): boolean {
   return /^application\/(?:[^;]*\+)?json\b/i.test(response.headers["content-type"] ?? "");
 }
 
-/** The API server responds with this page, instead of a Status, if it serves no resource type of a group. The words are client-go's. */
 function describePage(bytes: Buffer): string {
-  const isNotServed = bytes.toString().trim() === "404 page not found";
-  return isNotServed ? "the server could not find the requested resource" : startOf(bytes);
+  const text = bytes.toString().trim();
+  return text === "" || text === NO_GROUP ? text : startOf(bytes);
 }
 
 function startOf(bytes: Buffer): string {

@@ -102,9 +102,11 @@ describe("a rejected request", () => {
     expect(thrown).toMatchObject({ status: code, message: expect.stringMatching(message) });
   });
 
-  it("for a resource type that is not served is described in client-go's words", async () => {
-    const headers = { "content-type": "text/plain; charset=utf-8" };
-    const { client } = clientFor([{ status: 404, headers, body: ["404 page not found\n"] }]);
+  it.each([
+    ["text/plain; charset=utf-8", "404 page not found\n"],
+    ["application/json", '{"kind":"Status","message":"404 page not found","reason":"NotFound","code":404}'],
+  ])("for a resource type that is not served is described in client-go's words, from %s", async (type, body) => {
+    const { client } = clientFor([{ status: 404, headers: { "content-type": type }, body: [body] }]);
     await expect(client.get(jobs, ref)).rejects.toThrow(
       ": the server could not find the requested resource (404 NotFound)",
     );
