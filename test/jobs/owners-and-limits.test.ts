@@ -46,26 +46,24 @@ describe("a Job without history", () => {
   });
 
   it.each([
-    [{ kind: "CronJob", name: "export" }, "long-running"],
-    [{ kind: "CronJob", name: "other" }, undefined],
-    [{ kind: "Backup", name: "export" }, undefined],
-  ])("of %j gives a CronJob without a namespace the problem %s", (owner, problem) => {
-    const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);
-    const cronJob = { key: "export", status: { namespace: "", name: "export", state: "running", runs: [] } };
-    expect(withFindings([cronJob], [{ ...finding, owner, mayBeHealthy: false }])[0].status.problem).toBe(problem);
-  });
-
-  it.each([
-    ["shop", "long-running"],
-    ["", "long-running"],
-    ["other", undefined],
-  ])("in namespace %j gives the CronJob shop/export the problem %s", (namespace, problem) => {
-    const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);
-    const cronJob = { key: "shop/export", status: { namespace: "shop", name: "export", state: "running", runs: [] } };
-    const owner = { kind: "CronJob", name: "export" };
-    const moved = { ...finding, object: { ...finding.object, namespace }, owner, mayBeHealthy: false };
-    expect(withFindings([cronJob], [moved])[0].status.problem).toBe(problem);
-  });
+    ["shop/export", "CronJob", false, "long-running"],
+    ["export", "CronJob", true, "long-running"],
+    ["shop/redacted", "CronJob", true, "long-running"],
+    ["other/export", "CronJob", false, undefined],
+    ["shop/export", "Backup", true, undefined],
+  ])(
+    "gives the CronJob %s, if its owner is the %s shop/export and being a run is %s, the problem %s",
+    (key, kind, isRun, problem) => {
+      const finding = findingAt({ job: job({ status }), pods: [podOf()] }, 13 * HOUR);
+      const runs = new Map(isRun ? [[finding.object.uid, {}]] : []);
+      const owned = { ...finding, object: { ...finding.object, namespace: "shop" }, owner: { kind, name: "export" } };
+      const [described] = withFindings(
+        [{ key, runs, status: { state: "running", runs: [] } }],
+        [{ ...owned, mayBeHealthy: false }],
+      );
+      expect(described.status.problem).toBe(problem);
+    },
+  );
 
   it("follows a shorter threshold of the user, and changes the exit code once it is critical", () => {
     const rules = [{ check: "long-running", ages: { warningMs: 2 * HOUR * 1_000, criticalMs: 4 * HOUR * 1_000 } }];

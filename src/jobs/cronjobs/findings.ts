@@ -12,22 +12,29 @@ export interface KeyedSummary {
   readonly status: CronJobSummary;
 }
 
+export interface SummaryWithRuns extends KeyedSummary {
+  /** By UID of the Job. */
+  readonly runs: ReadonlyMap<string, unknown>;
+}
+
 /**
  * Marks the CronJobs that have a problem or stuck Jobs, and sorts all of them by state. Within a state, those with stuck Jobs come
  * first. `findings` must be sorted worst first.
  */
-export function withFindings(cronJobs: readonly KeyedSummary[], findings: readonly Finding[]): readonly KeyedSummary[] {
-  const problems = findings.filter(changesExitCode);
-  const byCronJob = Map.groupBy(problems, cronJobOf);
+export function withFindings(
+  cronJobs: readonly SummaryWithRuns[],
+  findings: readonly Finding[],
+): readonly KeyedSummary[] {
+  const keys = new Set(cronJobs.map(({ key }) => key));
+  const byCronJob = Map.groupBy(findings.filter(changesExitCode), (finding) => {
+    const key = cronJobOf(finding);
+    // In an edited dump, a CronJob's name may differ from the one that its Jobs have for it.
+    return key === undefined || keys.has(key) ? key : cronJobs.find(({ runs }) => runs.has(finding.object.uid))?.key;
+  });
   const byUrgency: KeyedSummary[][] = [];
   for (const cronJob of cronJobs) {
-    const { namespace, name } = cronJob.status;
-    // An edited dump may only have the namespace on the CronJob's Jobs, or only on the CronJob.
-    const own =
-      namespace === ""
-        ? problems.filter(({ owner }) => owner.kind === "CronJob" && owner.name === name)
-        : (byCronJob.get(cronJob.key) ?? byCronJob.get(name));
-    const described = own?.length ? { key: cronJob.key, status: withProblem(cronJob.status, own) } : cronJob;
+    const own = byCronJob.get(cronJob.key);
+    const described = own ? { key: cronJob.key, status: withProblem(cronJob.status, own) } : cronJob;
     (byUrgency[2 * cronJobStates.indexOf(described.status.state) + Number(!described.status.stuckRuns)] ??= []).push(
       described,
     );
