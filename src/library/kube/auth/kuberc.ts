@@ -1,6 +1,6 @@
 // Applies kubectl's policy for credential plugins (https://kubernetes.io/docs/reference/kubectl/kuberc/). Someone who
 // has told kubectl not to run the commands in a downloaded kubeconfig doesn't expect us to run them either.
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, delimiter, join, resolve } from "node:path";
 import { loadAll } from "js-yaml";
 import { fileProblem, isRecord, type Json, readText, recordsIn } from "../../base/index.ts";
@@ -15,7 +15,10 @@ export async function whyForbidden(command: string): Promise<string | undefined>
   if (named === "off" || isOn === "false" || (!named && !existsSync(file))) return undefined;
   let preference: Json;
   try {
-    preference = loadAll(await readText(file, MAX_BYTES), { json: true }).find(isRecord) ?? {};
+    const text = await readText(file, MAX_BYTES);
+    // kubectl accepts some YAML that we don't, and a file with only aliases must not prevent a login.
+    if (!text.includes("credentialPlugin")) return undefined;
+    preference = loadAll(text, { json: true }).find(isRecord) ?? {};
   } catch (thrown) {
     const problem = thrown instanceof Error && "mark" in thrown ? "it isn't YAML" : fileProblem(thrown);
     return `can't be checked against ${file}: ${problem}`;
@@ -32,5 +35,5 @@ export async function whyForbidden(command: string): Promise<string | undefined>
 function pathOf(command: string): string {
   if (basename(command) !== command) return resolve(command);
   const candidates = (process.env["PATH"] ?? "").split(delimiter).map((folder) => resolve(folder, command));
-  return candidates.find((path) => existsSync(path)) ?? command;
+  return candidates.find((path) => existsSync(path) && statSync(path).isFile()) ?? command;
 }

@@ -185,6 +185,7 @@ const allowing = (entry: object) => ({ credentialPluginPolicy: "Allowlist", cred
 
 it.each([
   ["no policy", { aliases: [] }, {}, undefined],
+  ["no policy and a tag that only kubectl accepts", "default: !canary", {}, undefined],
   ["AllowAll", { credentialPluginPolicy: "AllowAll" }, {}, undefined],
   ["its path in the list", allowing({ command: process.execPath }), {}, undefined],
   ["its name in the list", allowing({ name: basename(process.execPath) }), {}, undefined],
@@ -201,7 +202,14 @@ it.each([
 ])("follows a kuberc with %s", async (_, kuberc, variables, refusal) => {
   mkdirSync(`${files.directory}/.kube`);
   files.write(".kube/kuberc", typeof kuberc === "string" ? kuberc : JSON.stringify(kuberc));
-  const all = { HOME: files.directory, PATH: dirname(process.execPath), KUBERC: "", ...variables };
+  // A folder with the plugin's name comes first in PATH.
+  mkdirSync(`${files.directory}/${basename(process.execPath)}`);
+  const all = {
+    HOME: files.directory,
+    PATH: `${files.directory}:${dirname(process.execPath)}`,
+    KUBERC: "",
+    ...variables,
+  };
   for (const [name, value] of Object.entries(all)) vi.stubEnv(name, value);
   const mark = `${files.directory}/ran`;
   const client = await clientFor(`fs.writeFileSync(${JSON.stringify(mark)}, ""); ${print('{ token: "t" }')}`);
