@@ -128,11 +128,17 @@ interface Beat {
   readonly respondedAt: number;
 }
 
+interface Written {
+  readonly metadata: { readonly resourceVersion: string };
+}
+
 interface BeatOptions {
   /** Type of the object that is updated. */
   readonly resource: "configmaps" | "serviceaccounts";
   /** Between two writes. The commit times are about this precise. */
   readonly pauseMs: number;
+  /** Creates objects instead. Since Kubernetes 1.38, an update waits for the API server's watch cache. */
+  readonly creates?: boolean;
 }
 
 /**
@@ -140,24 +146,23 @@ interface BeatOptions {
  * after each write. Versions between two writes were committed between these times, because etcd assigns all versions in one order.
  */
 export class CommitTimes implements AsyncDisposable {
-  readonly #access: ClusterAccess;
   readonly #beats: Beat[] = [];
   readonly #stopping = new AbortController();
   #running: Promise<void> = Promise.resolve();
 
-  private constructor(access: ClusterAccess) {
-    this.#access = access;
-  }
-
   /** Resolves after the first write. */
   static async start(
     access: ClusterAccess,
-    { resource, pauseMs }: BeatOptions = { resource: "configmaps", pauseMs: 20 },
+    { resource, pauseMs, creates }: BeatOptions = { resource: "configmaps", pauseMs: 20 },
   ): Promise<CommitTimes> {
-    const times = new CommitTimes(access);
+    const times = new CommitTimes();
     const collection = `/api/v1/namespaces/default/${resource}`;
     await times.#write(() => access.raw.post(collection, { metadata: { name: "beat" } }));
-    times.#running = times.#run(`${collection}/beat`, pauseMs);
+    const beat = (count: number): Promise<Written> =>
+      creates
+        ? access.raw.post(collection, { metadata: { name: `beat-${count}` } })
+        : access.raw.patch(`${collection}/beat`, { metadata: { annotations: { count: String(count) } } });
+    times.#running = times.#run(beat, pauseMs);
     return times;
   }
 
@@ -183,15 +188,14 @@ export class CommitTimes implements AsyncDisposable {
     await this.stop();
   }
 
-  async #run(object: string, pauseMs: number): Promise<void> {
-    const { raw } = this.#access;
+  async #run(beat: (count: number) => Promise<Written>, pauseMs: number): Promise<void> {
     for (let count = 0; !this.#stopping.signal.aborted; count += 1) {
-      await this.#write(() => raw.patch(object, { metadata: { annotations: { count: String(count) } } }));
+      await this.#write(() => beat(count));
       await pause(pauseMs);
     }
   }
 
-  async #write(call: () => Promise<{ metadata: { resourceVersion: string } }>): Promise<void> {
+  async #write(call: () => Promise<Written>): Promise<void> {
     const sentAt = Date.now();
     const { metadata } = await call();
     // Date.now() is rounded down to milliseconds.

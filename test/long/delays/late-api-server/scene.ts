@@ -31,7 +31,9 @@ export async function startScene(featureGates: readonly string[]): Promise<Scene
   const cluster = stack.use(await RealCluster.start({ controllerManager: false, proxiesEtcd: true, featureGates }));
   const proxy = stack.use(await DelayingProxy.start(cluster, { resource: ["jobs", "deployments"], delayMs: 0 }));
   const events = stack.use(await EventRecord.start(cluster, await watchableTypes(cluster)));
-  const commits = stack.use(await CommitTimes.start(cluster, { resource: "configmaps", pauseMs: BEAT_EVERY_MS }));
+  const commits = stack.use(
+    await CommitTimes.start(cluster, { resource: "configmaps", pauseMs: BEAT_EVERY_MS, creates: true }),
+  );
   const options = { server: proxy.server, controllers: CONTROLLERS };
   const manager = stack.use(await ControllerManager.start(cluster, options));
   const thresholds = join(cluster.directory, "thresholds.yaml");
@@ -62,9 +64,14 @@ async function change(cluster: RealCluster, signal: AbortSignal): Promise<void> 
   for (let count = 1; !signal.aborted; count += 1) {
     const renewTime = new Date().toISOString().replace("Z", "000Z");
     const lease = { holderIdentity: "leader", leaseDurationSeconds: 15, renewTime };
-    await cluster.raw.patch(`${LEASES}/kube-controller-manager`, { spec: lease });
-    await cluster.raw.patch(`${DEPLOYMENTS}/shop`, { spec: { revisionHistoryLimit: count } });
+    await cluster.raw.patch(`${LEASES}/kube-controller-manager`, { spec: lease }).catch(unlessRefused);
+    await cluster.raw.patch(`${DEPLOYMENTS}/shop`, { spec: { revisionHistoryLimit: count } }).catch(unlessRefused);
     await createJob(cluster, "default", `work-${count}`, { completions: 0 });
     await pause(CHANGE_EVERY_MS);
   }
+}
+
+/** Since Kubernetes 1.38, a server that refuses lists for a late watch cache refuses updates too. */
+function unlessRefused(error: unknown): void {
+  if (!String(error).includes(": 429 ")) throw error;
 }

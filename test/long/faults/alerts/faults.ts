@@ -114,11 +114,11 @@ const deadWatch: Fault = {
 const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
-  text: /^.*kube-system\/kube-controller-manager.*\n.*waiting.*: \d+/,
+  text: /^kube-system\/kube-controller-manager has no leader/,
   shows: /Lease \| kube-controller-manager [^]*\n {4}Not working \| kube-controller-manager .*Lease .* has no leader/,
   async inject(monitored) {
     const { cluster, controllerManager } = monitored;
-    // With the real thresholds, the Lease is reported first, then the Jobs, and then the alert fires and counts them. The
+    // With the real thresholds, the Lease is reported first, then the Jobs, and then the alert fires. The
     // sidecar still polls Leases only every 10 s here, so that order needs a head start that is longer than a poll.
     await monitored.sidecar.stop();
     await monitored.startSidecar(15_000);
