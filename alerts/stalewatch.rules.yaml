@@ -421,8 +421,8 @@ groups:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no
             leader{{ range printf `topk(1, stalewatch_controller_finding_info{cluster=%q, program_id=%q,
-            check="no-answer"})` (or $labels.cluster "") (or $labels.program_id "") | query }}: {{ reReplaceAll "(.*?):
-            (.*)" "$2. $1" .Labels.message }}{{ end }}
+            check="no-answer", message!~"(.*: )?Lease [^ ]+ has no leader"})` (or $labels.cluster "") (or
+            $labels.program_id "") | query }}: {{ reReplaceAll "(.*?): (.*)" "$2. $1" .Labels.message }}{{ end }}
           description: >-
             {{ if ne $value -2.0 }}Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do
             anything until a replica acquires the lease.{{ else }}This can't be checked right now, so the alert stays

@@ -28,8 +28,8 @@ const CAUSE_FIRST = `{{ reReplaceAll "${SYMPTOM_AND_CAUSE}" "$2. $1" .Labels.mes
  * Ends the summary of an alert from a program's own metrics with what the sidecar knows, such as a memory limit. Alertmanager
  * lists those alerts before the sidecar's, so this is what makes a notification lead with the cause.
  */
-export function knownCause(check: string = "no-answer"): string {
-  return `{{ range ${lookUp(`topk(1, ${MESSAGES}{cluster=%q, program_id=%q, check="${check}"})`)} }}: ${CAUSE_FIRST}{{ end }}`;
+export function knownCause(matchers: string = 'check="no-answer"'): string {
+  return `{{ range ${lookUp(`topk(1, ${MESSAGES}{cluster=%q, program_id=%q, ${matchers}})`)} }}: ${CAUSE_FIRST}{{ end }}`;
 }
 
 /** Only a finding that alerts too, because a remark is more likely about another of the program's controllers. */

@@ -29,7 +29,7 @@ export const writeLoopRules: RuleGroup = {
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",
       summary: "An object managed by {{ $labels.program }} is in a write loop",
-      cause: knownCause("write-loop"),
+      cause: knownCause('check="write-loop"'),
       description: `${byWitness(
         "Controller {{ . }} keeps triggering itself.",
         "This began {{ $value | humanizeDuration }} ago.",

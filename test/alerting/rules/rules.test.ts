@@ -323,6 +323,20 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
+  it.each([
+    ["Lease ops/orders has no leader", ""],
+    ["No response: Lease ops/orders has no leader", ""],
+    ["No response: it ran out of memory", ": it ran out of memory. No response"],
+  ])("doesn't say twice that there's no leader, with the message %j", (message, cause) => {
+    const lease = { check: "stale-lock", reason: "LeaseNotRenewed", resource: "leases", owner_kind: "Lease" };
+    const finding = stuck({ ...lease, namespace: "kube-system", owner_name: "kube-scheduler", severity: "critical" });
+    const labels = { check: "no-answer", program_id: "kube-scheduler", message };
+    const series = withDecisions([sidecar, finding, seriesNamed("stalewatch_controller_finding_info", labels, 1)]);
+    expect(renderedAlerts(ruleFile(), series, { StalewatchLeaderMissing: 9 })).toMatchObject([
+      { summary: `kube-system/kube-scheduler has no leader${cause}` },
+    ]);
+  });
+
   it("tells a controller without a leader from one that is down", () => {
     const series = [
       seriesNamed("up", { job: "operator" }, 1, 1),

@@ -323,7 +323,7 @@ generated: {
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader{{ "{{" }} range printf `topk(1, stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program_id=%q, check=\"no-answer\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program_id \"\") | query }}: {{ "{{" }} reReplaceAll \"(.*?): (.*)\" \"$2. $1\" .Labels.message }}{{ "{{" }} end }}",
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader{{ "{{" }} range printf `topk(1, stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program_id=%q, check=\"no-answer\", message!~\"(.*: )?Lease [^ ]+ has no leader\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program_id \"\") | query }}: {{ "{{" }} reReplaceAll \"(.*?): (.*)\" \"$2. $1\" .Labels.message }}{{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
             "description": "{{ "{{" }} if ne $value -2.0 }}Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ "{{" }} else }}This can't be checked right now, so the alert stays open.{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nStatus: {{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock\nRunbook: {{ $.runbookUrl }}/StalewatchLeaderMissing.md",
