@@ -20,7 +20,10 @@ const OF_OTHER_PROGRAMS =
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES =
-  /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"|and on \([^)]*\) stalewatch_own_cache_state|_object_failing_/;
+  /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"|and on \([^)]*\) stalewatch_own_cache_state/;
+
+/** These clusters have no custom objects. The suite one-verdict has some, and checks the values. */
+const OF_CUSTOM_OBJECTS = /_object_(?:failing|time_to_ready)_/;
 
 /** The queries of a panel, without those that each give one kind of row in a column. Quick tests cause each kind. */
 function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {
@@ -35,7 +38,7 @@ export function queriesOf(title: RegExp, alone = false): readonly string[] {
     .flatMap(panelsOf)
     .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
     .flatMap(measurementsOf)
-    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr))
+    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr) && !OF_CUSTOM_OBJECTS.test(expr))
     .filter((expr) => !alone || !/cache_lag_|run_lateness|LeaseNotRenewed/.test(expr));
 }
 
