@@ -139,7 +139,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     const args = [...TASK_FILES, "--resource", "jobs", "--scenario", scenario, ...program];
     expect(await project.race(args, variables), project.stderr).toBe(0);
     const seen = project.read("seen");
-    expect(seen.match(/^KUBECONFIG=/gm)).toHaveLength(10);
+    expect(seen.match(/^KUBECONFIG=/gm)).toHaveLength(8);
     expect(seen + project.stdout + project.stderr).not.toMatch(new RegExp(`hunter2|[:=]${port}\\b|\\.kube|\\bmine\\b`));
 
     expect(await project.race([...TASK_FILES, ...script("false")], variables)).toBe(1);

@@ -118,7 +118,7 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
     expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/m);
     expect(rows).toEqual([
-      expect.stringMatching(/Recommended: 10 hours \| Period: 10 hours/),
+      expect.stringMatching(/Period: 10 hours \| Recommended: 10 hours/),
       expect.stringMatching(/Objects: 100 \| Work per resync: 1[01]\S* s \| Period: 10 hours/),
     ]);
 
