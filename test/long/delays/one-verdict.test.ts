@@ -157,24 +157,18 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     expect(Math.abs((shown[0] ?? 0) * seconds - count), both).toBeLessThanOrEqual(count / 4);
   });
 
-  test.each([["requeues_total", /^/, "Requeues by interval"]])(
-    "the panel %s shows the sum of the programs",
-    (title, line, details) => {
-      const { quiet } = observed.screens;
-      const sumOf = (panel: string, of: RegExp): number =>
-        numbersOf(quiet, "Controllers", panel)
-          .filter(([name]) => of.test(name))
-          .reduce((sum, [, value]) => sum + Number(value), 0);
-      expect(sumOf(title, line)).toBeCloseTo(sumOf(details, /interval|requeue_after$/), 0);
-    },
-  );
+  test("the panel requeues_total shows the busiest controller", () => {
+    const valuesOf = (panel) =>
+      numbersOf(observed.screens.quiet, "Controllers", panel).map(([, value]) => Number(value));
+    expect(valuesOf("requeues_total")).toEqual([expect.closeTo(Math.max(...valuesOf("Requeues by interval")), 0)]);
+  });
 
   describe.each(Object.entries(CAUSED_VALUES))("the dashboard %s", (dashboard, panels) => {
     const values = Object.entries(panels).flatMap(([panel, caused]) => caused.map((value) => ({ panel, ...value })));
 
     test.each(values)("$panel shows $from to $to at $at, because $because", ({ panel, at, of = /^/, from, to }) => {
       const numbers = numbersOf(observed.screens[at], dashboard, panel);
-      const shown = numbers.filter(([name]) => of.test(name)).map(([, value]) => Number(value));
+      const shown = numbers.flatMap(([name, value]) => (of.test(name) && typeof value === "number" ? value : []));
       const all = numbers.map((pair) => pair.join(": ")).join("\n");
       expect(shown.length, all).toBeGreaterThan(0);
       expect(Math.min(...shown), all).toBeGreaterThanOrEqual(from);

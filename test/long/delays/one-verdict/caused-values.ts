@@ -38,7 +38,7 @@ export const LONGEST_LAG_SECONDS = 92;
 const SKIPS_OF_MACHINES = [10.2, 192] as const;
 
 const ONE_PER_SECOND = [51, 63] as const;
-/** For the totals of all programs. The suite also compares them with the sum of the programs' own lines. */
+/** For the busiest controller. The suite also compares it with the controllers' own lines. */
 const AT_LEAST_THE_BEATS = [ONE_PER_SECOND[0], Infinity] as const;
 const LATE_INVOICES = "each run of invoice starts 25 s late";
 const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
@@ -116,7 +116,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     Memory: [value("quiet", /^metronome$/, [2 ** 24, 2 ** 30], "it's a small Node.js process")],
     CPU: [value("quiet", /^metronome$/, [0, 0.5], "its worker mostly waits")],
     Restarts: [value("quiet", /^metronome$/, [0, 0], "it never restarts")],
-    "Time until Ready": [value("quiet", /^License$/, [5, 15], "a License became ready after 7 s")],
+    "Time until Ready": [value("licensed", /^License$/, [5, 15], "a License became ready after 7 s")],
     Programs: [
       // The sidecar doesn't know the workload behind a fixed URL, so its measurement has a row of its own.
       value("frozen", /^reports .*Lag$/, [120, 230], FREEZE),
@@ -125,7 +125,12 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
-      value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
+      value(
+        "frozen",
+        /^\w+ fleet jobs /,
+        [100, 230],
+        "it counts from its own first write in the freeze, until a scrape",
+      ),
     ],
     "Lag, at least": [
       value("late", /^reports: measured lag$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
@@ -196,7 +201,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^metronome beat (requeue.*|all causes) Busy$/, [0.9, 1.05], "its only worker never rests"),
     ],
     "Wait for a worker": [value("healthy", /^machine in machines$/, [0, 5], "a worker is free")],
-    "Busy workers": [value("quiet", /^metronome: beat$/, [0.9, 1.05], "its only worker never rests")],
+    "Busy workers": [value("quiet", /^beat in metronome$/, [0.9, 1.05], "its only worker never rests")],
     "Share of the sync period": [
       value("quiet", /^machines: machine, resync$/, [0, 0.1], "the Machines need little of two minutes"),
     ],

@@ -52,6 +52,7 @@ export type Moment =
   | "no twin"
   | "no sidecar"
   | "invoiced"
+  | "licensed"
   | "reconciled"
   | `${"reports" | "machines" | "fleet"} waited`;
 
@@ -125,6 +126,7 @@ export async function playScene(): Promise<Observations> {
   await issueLicense(cluster, "first", 0);
   const recovered = await sampleUntil(stage, (ms) => ms >= RECOVERED_MS);
   await issueLicense(cluster, "second", 7_000);
+  const licensedAt = Date.now();
 
   await workload.stopChanges();
   await workload.abandonLease();
@@ -158,6 +160,7 @@ export async function playScene(): Promise<Observations> {
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
     recovered: await screensAt(recovered.to),
+    licensed: await screensAt(licensedAt + TWO_SCRAPES_MS),
     quiet: await screensAt(quiet.to),
     "no twin": await screensAt(withoutTwin),
   };
