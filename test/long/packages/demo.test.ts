@@ -121,7 +121,7 @@ async function followGuide(output: string): Promise<void> {
   // A rate needs two runs of the CronJob.
   await expect.poll(() => panelsWithoutData(guide), { timeout: 240_000, interval: 5_000 }).toEqual([]);
   const patience = { timeout: 900_000, interval: 1_000 };
-  await expect.poll(() => guide.notifications(), patience).toMatch(/^\[firing\] \w+\nbackup-operator .+\n.+ Next: /m);
+  await expect.poll(() => guide.notifications(), patience).toMatch(/^\[firing\] \w+\nbackup-operator: .+\n.+ Next: /m);
   await guide.keepOnlyController();
   await expect
     .poll(() => guide.notifications(), patience)
