@@ -158,9 +158,10 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
   });
 
   test("the panel requeues_total shows the busiest controller", () => {
-    const valuesOf = (panel) =>
-      numbersOf(observed.screens.quiet, "Controllers", panel).map(([, value]) => Number(value));
-    expect(valuesOf("requeues_total")).toEqual([expect.closeTo(Math.max(...valuesOf("Requeues by interval")), 0)]);
+    const [total, lines] = ["requeues_total", "Requeues by interval"].map((panel) =>
+      numbersOf(observed.screens.quiet, "Controllers", panel).map(([, value]) => Number(value)),
+    );
+    expect(total).toEqual([expect.closeTo(Math.max(...lines), 0)]);
   });
 
   describe.each(Object.entries(CAUSED_VALUES))("the dashboard %s", (dashboard, panels) => {

@@ -220,10 +220,11 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
     .toSatisfy((output: string) => /^ok +receiver/m.test(output) && !/^(?:FAIL|skip)/m.test(output));
 });
 
+const sendTest = () => upgrade(`--set=monitoring.testAlert=${Math.floor(Date.now() / 1_000)}`);
+const setUrl = (url) =>
+  monitoring.kubectl("patch", "secret", "stalewatch-webhook", "-p", JSON.stringify({ stringData: { url } }));
+
 test("a test alert is sent while the last one fires, and doctor leads to the wrong URL that it goes to", async () => {
-  const sendTest = () => upgrade(`--set=monitoring.testAlert=${Math.floor(Date.now() / 1_000)}`);
-  const setUrl = (url) =>
-    monitoring.kubectl("patch", "secret", "stalewatch-webhook", "-p", JSON.stringify({ stringData: { url } }));
   const tests = () => webhook.received().filter((alert) => alert === "firing StalewatchTest").length;
   const before = tests();
   await sendTest();
