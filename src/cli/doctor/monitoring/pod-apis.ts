@@ -49,7 +49,7 @@ type ServerName = keyof typeof PORTS;
 type ServerPod = DeepReadonly<AddressedPod>;
 
 /** The body of a successful response, or why there is none. */
-type Reply = { readonly text: string } | string;
+type PodResponse = { readonly text: string } | string;
 
 /** Returns the command that prints the end of the log of a Prometheus or an Alertmanager. */
 export function logsCommand(program: ServerName, server: DeepReadonly<KubeObject>): string {
@@ -77,7 +77,7 @@ export class PodApis {
     return jsonOf(await this.getText(program, server, apiPath));
   }
 
-  async getText(program: ServerName, server: MonitoringServer, apiPath: string): Promise<Reply> {
+  async getText(program: ServerName, server: MonitoringServer, apiPath: string): Promise<PodResponse> {
     const pods = await this.pods(program, server);
     return typeof pods === "string" ? pods : await this.#ask(program, server, pods[0], apiPath);
   }
@@ -116,7 +116,7 @@ export class PodApis {
     { metadata, spec }: MonitoringServer,
     pod: ServerPod,
     apiPath: string,
-  ): Promise<Reply> {
+  ): Promise<PodResponse> {
     const { namespace = "" } = metadata;
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(
@@ -128,13 +128,13 @@ export class PodApis {
     return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`)).catch(describeNoResponse);
   }
 
-  async #throughServer(path: string): Promise<Reply> {
+  async #throughServer(path: string): Promise<PodResponse> {
     const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
     const { status, body } = await this.#options.cluster.transport.exchange(request);
     return replyOf(status, await text(body));
   }
 
-  async #directly(url: URL): Promise<Reply> {
+  async #directly(url: URL): Promise<PodResponse> {
     await using http = new HttpClient();
     return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
       replyOf(statusCode, await text(body)),
@@ -151,11 +151,11 @@ function describeNoResponse(error: unknown): string {
 }
 
 /** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
-function replyOf(status: number, body: string): Reply {
+function replyOf(status: number, body: string): PodResponse {
   return status === 200 ? { text: body } : `its API returns status ${status}`;
 }
 
-function jsonOf(reply: Reply): Json | string {
+function jsonOf(reply: PodResponse): Json | string {
   if (typeof reply === "string") return reply;
   const json = parseJson(reply.text);
   return isRecord(json) ? json : "its API doesn't return JSON";
