@@ -18,7 +18,8 @@ export async function whyForbidden(command: string): Promise<string | undefined>
     const text = await readText(file, MAX_BYTES);
     // kubectl accepts some YAML that we don't, and a file with only aliases must not prevent a login.
     if (!text.includes("credentialPlugin")) return undefined;
-    preference = loadAll(text, { json: true }).find(isRecord) ?? {};
+    // kubectl skips a document whose apiVersion it doesn't know, so the policy may be in a later one.
+    preference = loadAll(text, { json: true }).filter(isRecord).find(hasPolicy) ?? {};
   } catch (thrown) {
     const problem = thrown instanceof Error && "mark" in thrown ? "it isn't YAML" : fileProblem(thrown);
     return `can't be checked against ${file}: ${problem}`;
@@ -29,6 +30,10 @@ export async function whyForbidden(command: string): Promise<string | undefined>
   // A list without its policy is a mistake that kubectl rejects too.
   const isAllowed = policy === "Allowlist" ? isListed : policy === "AllowAll" && allowed.length === 0;
   return isAllowed ? undefined : `isn't allowed by the credentialPluginPolicy in ${file}`;
+}
+
+function hasPolicy(document: Json): boolean {
+  return Object.keys(document).some((key) => key.startsWith("credentialPlugin"));
 }
 
 /** An entry for `aws` also allows `/usr/bin/aws`, if that's where PATH leads. */

@@ -193,6 +193,7 @@ it.each([
   ["KUBERC=off", { credentialPluginPolicy: "DenyAll" }, { KUBERC: "off" }, undefined],
   ["KUBECTL_KUBERC=false", { credentialPluginPolicy: "DenyAll" }, { KUBECTL_KUBERC: "false" }, undefined],
   ["DenyAll", { credentialPluginPolicy: "DenyAll" }, {}, "isn't allowed"],
+  ["DenyAll in a second document", "apiVersion: v9\n---\ncredentialPluginPolicy: DenyAll", {}, "isn't allowed"],
   ["a namesake in the list", allowing({ command: `/opt/${basename(process.execPath)}` }), {}, "isn't allowed"],
   ["an entry without a command", allowing({}), {}, "isn't allowed"],
   ["a list without its policy", { credentialPluginAllowlist: [{ command: "aws" }] }, {}, "isn't allowed"],
