@@ -125,12 +125,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
-      value(
-        "frozen",
-        /^\w+ fleet jobs /,
-        [100, 230],
-        "it counts from its own first write in the freeze, until a scrape",
-      ),
+      value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
     ],
     "Lag, at least": [
       value("late", /^reports: measured lag$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
