@@ -100,7 +100,7 @@ export async function* examineAlertmanagers(
     const status = await apis.get("alertmanager", alertmanager, "api/v2/status");
     const isNew = route !== undefined && isBeingPickedUp(route, sources.clock.now());
     yield* examineStatus(status, { alertmanager, route, routeNamespace, isNew }, labels);
-    yield* await examineDelivery(alertmanager, apis);
+    if (typeof status !== "string") yield* await examineDelivery(alertmanager, apis);
   }
 }
 

@@ -90,6 +90,7 @@ const HEALTHY: Installation = {
   routeNamespace: "monitoring",
   targets: [{ scrapePool: POOL, health: "up" }],
   activeAlertmanagers: [{ url: "http://alertmanager.example/api/v2/alerts" }],
+  metrics: "# No attempts yet\n",
   config: LOADED,
 };
 
@@ -260,6 +261,14 @@ describe("the way of an alert", () => {
 
   it("is confirmed if the pods of Prometheus are labeled as agents", async () => {
     expect(await problems({ prometheusName: "prometheus-agent" })).toEqual([]);
+  });
+
+  it("says once that it can't count the failed notifications", async () => {
+    const lines = await Promise.all([{ metrics: undefined }, { pending: "alertmanager" } as const].map(diagnoses));
+    expect(lines.map((found) => found.filter(({ skipped }) => skipped).map(({ check }) => check))).toEqual([
+      ["delivery"],
+      ["receiver"],
+    ]);
   });
 
   it("has a note for each kind of receiver that Alertmanager has failed to notify", async () => {
