@@ -198,14 +198,14 @@ groups:
           )
           and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
       # The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their
-      # own.
+      # own. The next rule outlasts a restart of the sidecar, so this one has to as well.
       - record: cause:stalewatch_explained:group
         expr: |-
           group by (cluster, check, cause) (
-            stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
+            last_over_time(stalewatch_finding_alert_since_timestamp_seconds{cause=~".+ controller"}[1h]) and on (cluster) max_over_time(
               stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]
             ) == 1
-            or stalewatch_stuck_since_timestamp_seconds{check=~"kueue-suspended|kueue-quota-leak"} and on (cluster) last_over_time(
+            or last_over_time(stalewatch_finding_alert_since_timestamp_seconds{check=~"kueue-suspended|kueue-quota-leak"}[1h]) and on (cluster) last_over_time(
               stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m]
             )
           )

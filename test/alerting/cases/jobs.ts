@@ -64,6 +64,11 @@ export const jobCases: readonly RuleCase[] = [
       "kube-controller-manager had a stale cache of Jobs": ignoredWith({ resource: "jobs" }),
       "kube-controller-manager had a stale cache of CronJobs": ignoredWith({ resource: "cronjobs" }),
       "kube-controller-manager had a stalled cache of pods": ignoredWith({ state: "stalled" }),
+      "a new sidecar does not know the age of what that cache explains": {
+        ...ignoredWith({}),
+        finding: { ...stuck(IGNORED), until: 10 },
+        marker: { ...series("stalewatch_finding_undated_info", { ...JOB, ...IGNORED }, 1), from: 10, until: 14 },
+      },
     },
     firing: {
       "the quota blocks two owners": { other: stuck({ owner_name: "import", cause: "quota shop/compute" }) },

@@ -2,10 +2,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alerts, type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
 import { watchCache } from "../cases/api-server.ts";
+import { cacheState } from "../cases/caches.ts";
 import { stuck } from "../cases/jobs.ts";
 import { staleCache } from "../cases/own-caches.ts";
+import { noAnswer } from "../cases/rivals.ts";
 import { withDecisions } from "../decided.ts";
-import { type FiredAlert, firedAlerts, renderedAlerts, type Series } from "../evaluate.ts";
+import { type FiredAlert, firedAlerts, renderedAlerts, type Series, START } from "../evaluate.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { withRulerLabels } from "../rulers.ts";
 import { series, sidecar } from "../rule-case.ts";
@@ -117,6 +119,22 @@ describe.skipIf(promtoolMissing).each([
 
   it.each(all)("for $name", ({ index, expected }) => {
     expect(describeAlerts(fired[index])).toEqual(expected);
+  });
+});
+
+describe.skipIf(promtoolMissing)("Jobs that are blocked when the sidecar stops", { timeout: 60_000 }, () => {
+  // With more frequent scrapes than these, the last values of the sidecar also outlast the default wait.
+  const file = ruleFile({ durations: [["StalewatchJobsBlocked", "1m"]] });
+  const lateStatus = stuck({ check: "stale-status", cause: "Job controller", severity: "critical" });
+  const suspended = stuck({ check: "kueue-suspended", cause: "manager Kueue" });
+
+  it.each([
+    ["don't alert if a stale cache explains them", [lateStatus, cacheState({})], false],
+    ["don't alert if a silent Kueue explains them", [suspended, noAnswer("kueue", "warning", START)], false],
+    ["alert if nothing explains them", [lateStatus], true],
+  ])("%s", (_, own, fires) => {
+    const names = firedAlerts(file, pod("a", [0, 15], ...own), 20).map(({ labels }) => labels["alertname"]);
+    expect(names.includes("StalewatchJobsBlocked")).toBe(fires);
   });
 });
 

@@ -136,7 +136,7 @@ generated: {
         },
         {
           "record": "cause:stalewatch_explained:group",
-          "expr": "group by ({{ $.clusterLabel }}, check, cause) (\n  stalewatch_stuck_since_timestamp_seconds{cause=~\".+ controller\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) max_over_time(\n    stalewatch_cache_state{name=\"kube-controller-manager\", resource=~\"jobs|pods|cronjobs\", state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  ) == 1\n  or stalewatch_stuck_since_timestamp_seconds{check=~\"kueue-suspended|kueue-quota-leak\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) last_over_time(\n    stalewatch_controller_finding_since_timestamp_seconds{program=\"kueue\", check=\"no-answer\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  )\n)",
+          "expr": "group by ({{ $.clusterLabel }}, check, cause) (\n  last_over_time(stalewatch_finding_alert_since_timestamp_seconds{cause=~\".+ controller\"{{ with $.selector }}, {{ . }}{{ end }}}[1h]) and on ({{ $.clusterLabel }}) max_over_time(\n    stalewatch_cache_state{name=\"kube-controller-manager\", resource=~\"jobs|pods|cronjobs\", state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  ) == 1\n  or last_over_time(stalewatch_finding_alert_since_timestamp_seconds{check=~\"kueue-suspended|kueue-quota-leak\"{{ with $.selector }}, {{ . }}{{ end }}}[1h]) and on ({{ $.clusterLabel }}) last_over_time(\n    stalewatch_controller_finding_since_timestamp_seconds{program=\"kueue\", check=\"no-answer\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]\n  )\n)",
         },
         {
           "record": "owner:stalewatch_internal_alert_since:min",
@@ -1307,7 +1307,7 @@ generated: {
     "# that when it restarts, so the rule keeps its own last value. The last line caps that time if its clock is",
     "# ahead.",
   ],
-  "cause:stalewatch_explained:group": ["# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their","# own."],
+  "cause:stalewatch_explained:group": ["# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their","# own. The next rule outlasts a restart of the sidecar, so this one has to as well."],
   "owner:stalewatch_internal_alert_since:min": ["# The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An","# alert continues while a restarted sidecar sees its problem, but has lost its age."],
   "owner:stalewatch_internal_old:group": ["# The workloads and the types of failing objects whose trouble began before the installation."],
   "cause:stalewatch_internal_blocked_owners:count": ["# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,","# for its team, and a critical cause or kube-scheduler once for the cluster."],
