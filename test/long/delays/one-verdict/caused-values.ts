@@ -125,7 +125,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
-      value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
+      // The package relists at some point of the freeze, which resets the lag.
+      value("late", /^\w+ fleet jobs /, [30, LONGEST_LAG_SECONDS], DELAY),
     ],
     "Lag, at least": [
       value("late", /^reports: measured lag$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
