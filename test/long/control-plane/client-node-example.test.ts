@@ -2,7 +2,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { isInhibited } from "../../../src/cli/doctor/monitoring/routing.ts";
-import { alertmanagerFile, ruleFile } from "../../../src/alerting/index.ts";
+import { alertmanagerFile, type PrometheusRule, ruleFile } from "../../../src/alerting/index.ts";
 import type { CachesReport } from "../../../src/library/status/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { scrapeJobs } from "../../real/alerts/monitoring.ts";
@@ -59,9 +59,14 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   }, 200_000);
   afterAll(() => stack.disposeAsync());
 
-  /** Of the shipped rules, only the time for which a condition must hold is shortened. */
+  /**
+   * Of the shipped rules, only the time for which a condition must hold is shortened. That of the queue's alert still has to outlast one
+   * batch of new Reports, which keeps the worker busy for many seconds on a slow machine.
+   */
   async function startPrometheus(): Promise<void> {
-    const rules = JSON.parse(JSON.stringify(ruleFile()).replaceAll(/"for":"\w+"/g, '"for":"5s"')) as object;
+    const shorten = (rule: PrometheusRule): PrometheusRule =>
+      rule.for ? { ...rule, for: rule.alert === "StalewatchQueueNotDraining" ? "30s" : "5s" } : rule;
+    const rules = { groups: ruleFile().groups.map((group) => ({ ...group, rules: group.rules.map(shorten) })) };
     prometheus = stack.use(await Prometheus.start({ rules, config: scrapeJobs({ reports: address }) }));
   }
 
