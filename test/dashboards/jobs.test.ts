@@ -137,11 +137,23 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
   it("does not call a namespace healthy whose Jobs are stuck because of another one", () => {
     const series = [
       SIDECAR,
-      ...finding("stuck", "scheduler", 600, "not renewed", { namespace: "kube-system" }),
+      ...finding("stuck", "scheduler", 600, "not renewed", { namespace: "kube-system", check: "stale-lock" }),
       ...finding("stuck", "export", 300, "", { caused_by: "stale-lock" }),
     ];
     expect(rowsOf(table, series, { namespace: "shop" })).toEqual([
       { Severity: "Warning", For: "–", Reason: expect.stringContaining("Select all namespaces") },
+    ]);
+  });
+
+  it.each([
+    ["is pending", finding("stuck", "run", 90, "", { severity: "info" }).slice(0, 1)],
+    ["is pending in another one", finding("stuck", "run", 90, "", { namespace: "ops", severity: "info" }).slice(0, 1)],
+    ["differs from the problem there", finding("stuck", "run", 900, "", { namespace: "ops", check: "unschedulable" })],
+    ["has no alert yet", finding("stuck", "run", 900, "").slice(0, 1)],
+  ])("does not blame another namespace if the cause %s", (_, cause) => {
+    const series = [SIDECAR, ...cause, ...finding("stuck", "backup", 60, "", { caused_by: "image-pull" })];
+    expect(rowsOf(table, series, { namespace: "shop" })).toEqual([
+      { Severity: "Warning", For: "–", Reason: expect.stringContaining("stalewatch jobs --all") },
     ]);
   });
 });

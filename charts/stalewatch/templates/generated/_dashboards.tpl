@@ -406,11 +406,14 @@ generated: {
         "gridPos": {"x":0,"y":3,"w":24,"h":8},
         "transformations": [
           {"id":"merge","options":{}},
-          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #E","Value #F","Value #G"]},"alias":"For","timeSeries":false}},
+          {
+            "id": "calculateField",
+            "options": {"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #E","Value #F","Value #G","Value #H"]},"alias":"For","timeSeries":false},
+          },
           {
             "id": "organize",
             "options": {
-              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #E":true,"Value #F":true,"Value #G":true},
+              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #E":true,"Value #F":true,"Value #G":true,"Value #H":true},
               "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"work_name":6,"For":7,"message":8,"Value #D":9},
               "renameByName": {
                 "{{ $.clusterLabel }}": "Cluster",
@@ -468,8 +471,14 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})), \"message\", \"Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.\", \"\", \"\"), \"severity\", \"warning\", \"\", \"\")",
+            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) ((stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) and on ({{ $.clusterLabel }}, caused_by) label_replace(\n  group by ({{ $.clusterLabel }}, check) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}!~\"$namespace\", severity!=\"info\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),\n  \"caused_by\", \"$1\", \"check\", \"(.+)\")), \"message\", \"Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.\", \"\", \"\"), \"severity\", \"warning\", \"\", \"\")",
             "refId": "G",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_replace(-1 * group by ({{ $.clusterLabel }}) ((stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on ({{ $.clusterLabel }}) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) unless on ({{ $.clusterLabel }}, caused_by) label_replace(\n  group by ({{ $.clusterLabel }}, check) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}!~\"$namespace\", severity!=\"info\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),\n  \"caused_by\", \"$1\", \"check\", \"(.+)\")), \"message\", \"Objects are held up by a problem that hasn't raised an alert yet. Run: stalewatch jobs --all\", \"\", \"\"), \"severity\", \"warning\", \"\", \"\")",
+            "refId": "H",
             "instant": true,
             "format": "table",
           },
