@@ -1,11 +1,12 @@
 // The controller of the tutorial as an operator. Each copy has its own API group, so that they can have different faults.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "vitest";
 import { codeBlocks, read } from "../../../docs/markdown.ts";
 import { kubectl, objectsOf } from "../../chart/tools.ts";
 import { type Json, packedProduct } from "../../harness/index.ts";
 import { BUSYBOX, crane, pushImage, type NodeAccess } from "../../harness/node/index.ts";
-import { expectCauseAndFix } from "./diagnosis.ts";
+import { expectCauseAndFix, expectReconciles, problemsOf } from "./diagnosis.ts";
 import { apply } from "./manifests.ts";
 import type { Installation, Operator } from "./operator.ts";
 import { type Scenario, WRONG_WEBHOOK_CA } from "./scenarios.ts";
@@ -43,6 +44,20 @@ export async function expectCopyToRecover(node: NodeAccess, prefix: string, scen
   const installation = await operator.install(node);
   await using _ = installation.workload;
   await expectCauseAndFix(scenario, operator, installation);
+  await kubectl(node, "-n", operator.namespace, "delete", "deployment", operator.deployment);
+}
+
+/** Freezes the watches of a new copy, which must reconcile later changes all the same, without a restart. */
+export async function expectCopyToHeal(node: NodeAccess, prefix: string): Promise<void> {
+  const operator = copyOfExample(prefix);
+  const installation = await operator.install(node);
+  await using workload = installation.workload;
+  await expectReconciles(operator, installation);
+  const { containerID } = await workload.container();
+  await workload.freezeWatches();
+  await expectReconciles(operator, installation);
+  expect(await workload.container()).toMatchObject({ containerID });
+  expect(await problemsOf(operator, installation)).toEqual([]);
   await kubectl(node, "-n", operator.namespace, "delete", "deployment", operator.deployment);
 }
 
