@@ -127,8 +127,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   test("with Jobs 5 s late, the program with Stalewatch creates one", async () => {
     const shown = await followReadme("with-stalewatch.ts", "shop");
     expect(shown).toMatch(/^stale_sync_skips_total\{controller="report",group="batch",resource="jobs"\} \d+$/m);
-    await whenAbove(0, "stale_sync_wait_seconds_count", { resource: "jobs" });
-    // One reconcile is for the Report of the plain program, and the other is the skipped one.
+    // One reconcile is for the Report of the plain program, and the other follows the update of the status.
     await whenAbove(1, "stalewatch_reconciles_total", { result: "unchanged" });
     expect(await jobCount("shop")).toBe(1);
     expect(await firing()).toEqual([]);
@@ -148,12 +147,17 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     // The example asks for no requeue, and a skipped reconcile continues before its own is due.
     const empty = new Set(queriesOf(/Controllers/, true).filter((query) => !query.includes("requeue_lateness")));
     expect(empty.size).toBeGreaterThanOrEqual(20);
+    await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "more" } });
+    const report = { apiVersion: "example.com/v1", kind: "Report", metadata: { generateName: "report-" } };
     const check = async (): Promise<boolean> => {
+      // A reconcile is only skipped within 250 ms of a write, which a busy machine often misses, and a rate needs two skips.
+      await cluster.raw.post(reportsIn("more"), report);
       for (const query of empty) if ((await resultsOf(prometheus, query)).length > 0) empty.delete(query);
       expect([...empty]).toEqual([]);
       return true;
     };
     await eventually("every query has returned data", check, WAIT);
+    await cluster.raw.delete(reportsIn("more"));
   });
 
   test("stalewatch lag shows the late informer, and no other alert notifies", async () => {
