@@ -33,6 +33,14 @@ const total = (name: string, range: string): string => `sum(increase(controller_
 const fewErrors = (range: string): string =>
   `${total("reconcile_errors", range)} / ${total("reconcile", range)} < 0.17`;
 
+/**
+ * Of the shipped rules, only the time for which a condition must hold is shortened. That of the queue's alert still has to outlast one
+ * batch of new Reports, which keeps the worker busy for many seconds on a slow machine.
+ */
+function withShortWait(rule: PrometheusRule): PrometheusRule {
+  return rule.for ? { ...rule, for: rule.alert === "StalewatchQueueNotDraining" ? "30s" : "5s" } : rule;
+}
+
 /** The tests continue each other: one controller meets one fault after another. */
 describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"], () => {
   const stack = new AsyncDisposableStack();
@@ -59,14 +67,8 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   }, 200_000);
   afterAll(() => stack.disposeAsync());
 
-  /**
-   * Of the shipped rules, only the time for which a condition must hold is shortened. That of the queue's alert still has to outlast one
-   * batch of new Reports, which keeps the worker busy for many seconds on a slow machine.
-   */
   async function startPrometheus(): Promise<void> {
-    const shorten = (rule: PrometheusRule): PrometheusRule =>
-      rule.for ? { ...rule, for: rule.alert === "StalewatchQueueNotDraining" ? "30s" : "5s" } : rule;
-    const rules = { groups: ruleFile().groups.map((group) => ({ ...group, rules: group.rules.map(shorten) })) };
+    const rules = { groups: ruleFile().groups.map((group) => ({ ...group, rules: group.rules.map(withShortWait) })) };
     prometheus = stack.use(await Prometheus.start({ rules, config: scrapeJobs({ reports: address }) }));
   }
 
