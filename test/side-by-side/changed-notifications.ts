@@ -23,4 +23,12 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
       "StalewatchCollectorFailing is on time if the ConfigMap is forbidden",
     ],
   },
+  {
+    kind: "no notification",
+    reason: "A stale cache of kube-controller-manager now explains blocked Jobs through a restart of the sidecar.",
+    setups: [DEFAULTS, OWNER_LABELS, THRESHOLDS],
+    scenarios: [
+      "StalewatchJobsBlocked does not fire if a new sidecar does not know the age of what that cache explains",
+    ],
+  },
 ];
