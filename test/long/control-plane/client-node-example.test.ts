@@ -159,6 +159,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
       return true;
     };
     await eventually("every query has returned data", check, WAIT);
+    await whenAbove(0, "stale_sync_wait_seconds_count", { resource: "jobs" });
     await cluster.raw.delete(reportsIn("more"));
   });
 
