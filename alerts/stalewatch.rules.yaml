@@ -485,6 +485,23 @@ groups:
             or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
+      # The stale caches whose lag has an upper bound. Others, such as those of a forbidden type, can never be
+      # shown to have recovered.
+      - record: cache:stalewatch_internal_measured_stale:group
+        expr: |-
+          group by (cluster, target, resource) (
+            stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds
+          )
+      # The targets with a cache that was stale within a day, and whose lag has no upper bound now. A new sidecar
+      # has none until the cache has caught up with its start, and there is none while the target doesn't answer.
+      # Their alerts keep firing.
+      - record: target:stalewatch_internal_unmeasured:group
+        expr: |-
+          group by (cluster, target) (
+            stalewatch_cache_state{state=~"unknown|lagging"} == 1
+            and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_measured_stale:group[1d])
+            unless on (cluster, target, resource) stalewatch_cache_lag_upper_bound_seconds
+          )
       # Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred
       # twice, recoveries of up to 5 minutes no longer reset the alert's timer.
       - alert: StalewatchCacheLagging
@@ -511,6 +528,8 @@ groups:
                 or cluster:stalewatch_internal_unwatched:group
               )
               unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            or -2 * ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
+              and on (cluster, target) target:stalewatch_internal_unmeasured:group
           )
         for: 6m
         keep_firing_for: 6m
@@ -586,6 +605,8 @@ groups:
                 or cluster:stalewatch_internal_unwatched:group
               )
               unless on (cluster) cluster:stalewatch_internal_day_long_fault:count
+            or -2 * ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}
+              and on (cluster, target) target:stalewatch_internal_unmeasured:group
           )
         for: 1m
         keep_firing_for: 6m

@@ -4,7 +4,7 @@ import { promql } from "../promql.ts";
 import { LAGGING_API_SERVER } from "./api-server.ts";
 import { CLUSTER_BEHIND, LAG_BEGINNING, SIDECAR_CUT_OFF } from "./api-server-faults.ts";
 import { FRESH_CACHES } from "./cache-waits.ts";
-import { listTemplate, type RuleGroup } from "./definition.ts";
+import { type AlertRule, listTemplate, type RuleGroup } from "./definition.ts";
 import { fromSidecar, last } from "./lost-scrapes.ts";
 import { TARGET_IDS, withProgramId } from "./program-ids.ts";
 
@@ -14,6 +14,15 @@ const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagg
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
 const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
+const UPPER_BOUND = "stalewatch_cache_lag_upper_bound_seconds";
+const MEASURED = "cache:stalewatch_internal_measured_stale:group";
+const UNMEASURED = "target:stalewatch_internal_unmeasured:group";
+
+const KEPT: AlertRule["kept"] = {
+  labels: "cluster, target, program_id",
+  needsSidecar: true,
+  whileUnknown: { on: "cluster, target", series: UNMEASURED },
+};
 
 /** Adds `program_id` to an operand with the labels of a target. */
 function ofTarget(operand: string): string {
@@ -37,6 +46,17 @@ max by (cluster, program_id, resource) (
 )`,
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
 max by (cluster, target) ${fromSidecar(LAGGING)}`,
+    [MEASURED]: `# The stale caches whose lag has an upper bound. Others, such as those of a forbidden type, can never be shown to have recovered.
+group by (cluster, target, resource) (
+  stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) ${UPPER_BOUND}
+)`,
+    [UNMEASURED]: `# The targets with a cache that was stale within a day, and whose lag has no upper bound now. A new sidecar has none until the
+# cache has caught up with its start, and there is none while the target doesn't answer. Their alerts keep firing.
+group by (cluster, target) (
+  stalewatch_cache_state{state=~"unknown|lagging"} == 1
+  and on (cluster, target, resource) last_over_time(${MEASURED}[1d])
+  unless on (cluster, target, resource) ${UPPER_BOUND}
+)`,
   },
   alerts: [
     {
@@ -52,7 +72,7 @@ and on (cluster, target) (
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND],
-      kept: { labels: "cluster, target, program_id", needsSidecar: true },
+      kept: KEPT,
       when: "a cache's lag exceeds `--lag-budget`, continuously or repeatedly",
       why: "Once the lag has recurred twice, recoveries of up to 5 minutes no longer reset the alert's timer.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
@@ -82,7 +102,7 @@ group by (cluster, target, resource) (
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND, LAG_BEGINNING],
-      kept: { labels: "cluster, target, program_id", needsSidecar: true },
+      kept: KEPT,
       when: "a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore",
       why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,

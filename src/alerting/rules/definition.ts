@@ -37,6 +37,8 @@ interface Kept {
   readonly hasOwnerLabels?: true;
   /** The alert comes from the sidecar's metrics, so it's also kept while there's no working sidecar. */
   readonly needsSidecar?: true;
+  /** It's also kept while these series show that the sidecar works, but can't measure this problem. */
+  readonly whileUnknown?: Pick<Hold, "on" | "series">;
   /** A label matcher, if only some of the rule's alerts are kept. */
   readonly only?: string;
   /**

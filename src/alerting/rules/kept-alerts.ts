@@ -32,16 +32,18 @@ export function keptDuring({ kept, heldBy = [] }: AlertRule, { controllerOnly }:
 export function withKept(expr: string, rule: AlertRule, overrides: Overrides): string {
   const during = keptDuring(rule, overrides);
   if (!rule.kept || during.length === 0) return expr;
-  const { labels, hasOwnerLabels, only, isOnlyIfHeld } = rule.kept;
+  const { labels, hasOwnerLabels, only, isOnlyIfHeld, whileUnknown } = rule.kept;
   const owners = hasOwnerLabels ? (overrides.ownerLabels ?? []).map(ownerLabelName) : [];
   const series = during.length > 1 ? promql`(\n  ${during.join("\nor ")}\n)` : during.join("");
   const limit = series === UNWATCHED ? "" : `\nunless on (cluster) ${DAY_LONG_FAULT}`;
   const hold = (isOnlyIfHeld && rule.heldBy?.[0]) || { on: "cluster", series };
-  const kept = promql`or ${KEPT} * ${firingAlerts(rule.name, only)}
-  and on (${hold.on}) ${hold.series + limit}`;
+  const keptBy = (on: string, operand: string): string => promql`or ${KEPT} * ${firingAlerts(rule.name, only)}
+  and on (${on}) ${operand}`;
+  const kept = [keptBy(hold.on, hold.series + limit)];
+  if (whileUnknown) kept.push(keptBy(whileUnknown.on, whileUnknown.series));
   return promql`max by (${[labels, ...owners].join(", ")}) (
   ${expr}
-  ${kept}
+  ${kept.join("\n")}
 )`;
 }
 

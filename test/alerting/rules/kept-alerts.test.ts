@@ -33,6 +33,27 @@ const first = pod("a", [0, 20], failed);
 const lateWatch = (until: number): Series[] => Object.values(staleCache("late", { from: 5, until }));
 const staleFor = (from: number, until: number): Series[] => pod("a", [0, Infinity], { ...watchCache, from, until });
 
+/** A cache of kube-controller-manager that is in one state from a minute until another, with only a lower bound on its lag. */
+function unbounded(state: string, [from, until]: readonly [number, number], resource = "pods"): Series[] {
+  const own = { ...cacheState({ state, resource }), healthy: undefined, from, until };
+  // A label of its own lets each phase be a series of its own.
+  const labels = { target: own.labels["target"], resource, phase: String(from) };
+  return [
+    { ...own, labels: { ...labels, state } },
+    { ...own, metric: "stalewatch_cache_lag_lower_bound_seconds", labels },
+  ];
+}
+
+function cache(...args: Parameters<typeof unbounded>): Series[] {
+  const [state, lower] = unbounded(...args);
+  return [state, lower, { ...lower, metric: "stalewatch_cache_lag_upper_bound_seconds" }];
+}
+
+const afterRestart = (...own: Series[]): Series[] => [
+  ...pod("a", [0, 20], ...cache("stalled", [5, 20])),
+  ...pod("b", [20, Infinity], ...own),
+];
+
 const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...alerts: string[]]>> = {
   "a sidecar that stays down": [first, "Down 28-", "JobFailed 7-"],
   "a new sidecar that finds the problem gone": [[...first, ...pod("b", [50, 99])], "Down 28-56", "JobFailed 7-60"],
@@ -74,6 +95,36 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     ),
     "ApiServerStale 22-",
     "JobsBlocked 7-40",
+  ],
+  "a stalled cache that a new sidecar can't judge until it moves": [
+    afterRestart(...unbounded("unknown", [20, 60]), ...cache("following", [60, 99])),
+    "CacheStalled 6-66",
+  ],
+  "a stalled cache that a new sidecar finds fresh": [afterRestart(...cache("fresh", [20, 99])), "CacheStalled 6-28"],
+  "a stalled cache that moves, but whose selectors leave its state unknown": [
+    afterRestart(...cache("unknown", [20, 99])),
+    "CacheStalled 6-28",
+  ],
+  "a stalled cache whose process becomes a standby": [
+    afterRestart(...unbounded("stopped", [20, 99])),
+    "CacheStalled 6-28",
+  ],
+  "a stalled cache that recovers beside one that is always unknown": [
+    afterRestart(...cache("fresh", [20, 99]), ...unbounded("unknown", [20, 99], "secrets")),
+    "CacheStalled 6-28",
+  ],
+  "a stalled cache of a type that the sidecar may not watch": [
+    pod("a", [0, 99], ...unbounded("stalled", [5, 20]), ...unbounded("unknown", [20, 99])),
+    "CacheStalled 6-26",
+  ],
+  "a stalled cache whose lag a new sidecar only knows in part": [
+    afterRestart(...unbounded("lagging", [20, 40]), ...cache("lagging", [40, 99])),
+    "CacheLagging 26-",
+    "CacheStalled 6-46",
+  ],
+  "a lagging cache whose target stops answering": [
+    pod("a", [0, 99], ...cache("lagging", [5, 20]), unbounded("unknown", [20, 60])[0], ...cache("fresh", [60, 99])),
+    "CacheLagging 11-66",
   ],
   "an alert whose problem ends meanwhile": [
     [...staleFor(20, 50), ...lateWatch(30)],
@@ -189,6 +240,11 @@ describe.skipIf(promtoolMissing)("a kept alert", { timeout: 180_000 }, () => {
   it("ends after a day without a sidecar", () => {
     const fired = firedAlerts(only("sidecar", "jobs"), first, 1_500);
     expect(fired).toMatchObject([{ from: 7, until: expect.closeTo(1_470, -1) as number, wasInterrupted: false }]);
+  });
+
+  it("ends after a day in which a stalled cache can't be judged", () => {
+    const fired = firedAlerts(only("caches"), afterRestart(...unbounded("unknown", [20, Infinity])), 1_500);
+    expect(fired).toMatchObject([{ from: 6, until: expect.closeTo(1_466, -1) as number, wasInterrupted: false }]);
   });
 
   it("ends after a day of a stale API server", () => {

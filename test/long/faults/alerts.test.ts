@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type PrometheusRule, ruleFile } from "../../../src/alerting/index.ts";
 import { clusterTools, describeReal, eventually, pause } from "../../real/harness/index.ts";
 import { createJob, forEach } from "../../real/jobs.ts";
 import { rounds } from "./alerts/faults.ts";
@@ -30,14 +29,6 @@ const QUIET_MS = 70_000;
 const RECURRING_LAG = shortened(
   'resets(target:stalewatch_cache_lagging:max{target="kube-controller-manager"}[35m]) > 1',
 );
-
-/**
- * A new sidecar calls a dead watch stalled after 90 s, well within the alert's `keep_firing_for`. That time can't be shortened, so
- * here the lag has to reach the alert's threshold again, after a start that isn't shortened either.
- */
-function withTimeForRestart(rule: PrometheusRule): PrometheusRule {
-  return rule.alert === "StalewatchCacheStalled" ? { ...rule, keep_firing_for: "12m" } : rule;
-}
 
 /** Prometheus repeats a resolved alert for 15 minutes, so one of an earlier round can ride along in a notification about the same program. */
 function withoutEarlierRounds(sent: Notification, startedAt: number): Notification {
@@ -77,7 +68,6 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       { ...WAIT, everyMs: 2_000 },
     );
     monitoring = await startMonitoring({
-      rules: { groups: ruleFile().groups.map((group) => ({ ...group, rules: group.rules.map(withTimeForRestart) })) },
       config: monitored.scrapeConfig,
       args: ["--enable-feature=exemplar-storage"],
     });
