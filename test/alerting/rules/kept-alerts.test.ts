@@ -41,12 +41,13 @@ function unbounded(state: string, [from, until]: readonly [number, number], reso
   return [
     { ...own, labels: { ...labels, state } },
     { ...own, metric: "stalewatch_cache_lag_lower_bound_seconds", labels },
+    { ...own, labels: { ...labels, state: state === "lagging" ? "unknown" : "lagging" }, value: 0 },
   ];
 }
 
 function cache(...args: Parameters<typeof unbounded>): Series[] {
-  const [state, lower] = unbounded(...args);
-  return [state, lower, { ...lower, metric: "stalewatch_cache_lag_upper_bound_seconds" }];
+  const own = unbounded(...args);
+  return [...own, { ...own[1], metric: "stalewatch_cache_lag_upper_bound_seconds" }];
 }
 
 const afterRestart = (...own: Series[]): Series[] => [
@@ -112,6 +113,17 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   "a stalled cache that recovers beside one that is always unknown": [
     afterRestart(...cache("fresh", [20, 99]), ...unbounded("unknown", [20, 99], "secrets")),
     "CacheStalled 6-28",
+  ],
+  "a stalled cache that recovers, while a healthy one becomes unknown": [
+    pod(
+      "a",
+      [0, 99],
+      ...cache("stalled", [5, 20]),
+      ...cache("fresh", [20, 99]),
+      ...cache("fresh", [0, 20], "jobs"),
+      ...unbounded("unknown", [20, 99], "jobs"),
+    ),
+    "CacheStalled 6-26",
   ],
   "a stalled cache of a type that the sidecar may not watch": [
     pod("a", [0, 99], ...unbounded("stalled", [5, 20]), ...unbounded("unknown", [20, 99])),
