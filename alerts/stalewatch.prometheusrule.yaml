@@ -499,21 +499,22 @@ spec:
               or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
                 unless on (cluster, job, instance) stalewatch_check_threshold_seconds
             )
-        # The stale caches whose lag has an upper bound. Others, such as those of a forbidden type, can never be
-        # shown to have recovered.
-        - record: cache:stalewatch_internal_measured_stale:group
+        # 1 while a cache is stale and its lag has an upper bound, and 0 for a while after it has recovered. Caches
+        # without that bound, such as those of a forbidden type, can never be shown to have recovered.
+        - record: cache:stalewatch_internal_measured_stale:max
           expr: |-
-            group by (cluster, target, resource) (
-              stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds
+            max by (cluster, target, resource) (
+              stalewatch_cache_state{state=~"lagging|stalled"} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds
+              and on (cluster, target, resource) max_over_time(stalewatch_cache_state{state=~"lagging|stalled"}[10m]) == 1
             )
-        # The targets with a cache that was stale within a day, and whose lag has no upper bound now. A new sidecar
-        # has none until the cache has caught up with its start, and there is none while the target doesn't answer.
-        # Their alerts keep firing.
+        # The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new
+        # sidecar has none until the cache has caught up with its start, and there is none while the target doesn't
+        # answer. Their alerts keep firing.
         - record: target:stalewatch_internal_unmeasured:group
           expr: |-
             group by (cluster, target) (
               stalewatch_cache_state{state=~"unknown|lagging"} == 1
-              and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_measured_stale:group[1d])
+              and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_measured_stale:max[1d]) == 1
               unless on (cluster, target, resource) stalewatch_cache_lag_upper_bound_seconds
             )
         # Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred

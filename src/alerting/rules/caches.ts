@@ -14,8 +14,9 @@ const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagg
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
 const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
+const STALE = 'stalewatch_cache_state{state=~"lagging|stalled"}';
 const UPPER_BOUND = "stalewatch_cache_lag_upper_bound_seconds";
-const MEASURED = "cache:stalewatch_internal_measured_stale:group";
+const MEASURED = "cache:stalewatch_internal_measured_stale:max";
 const UNMEASURED = "target:stalewatch_internal_unmeasured:group";
 
 const KEPT: AlertRule["kept"] = {
@@ -46,15 +47,17 @@ max by (cluster, program_id, resource) (
 )`,
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
 max by (cluster, target) ${fromSidecar(LAGGING)}`,
-    [MEASURED]: `# The stale caches whose lag has an upper bound. Others, such as those of a forbidden type, can never be shown to have recovered.
-group by (cluster, target, resource) (
-  stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) ${UPPER_BOUND}
+    [MEASURED]: `# 1 while a cache is stale and its lag has an upper bound, and 0 for a while after it has recovered. Caches without that bound,
+# such as those of a forbidden type, can never be shown to have recovered.
+max by (cluster, target, resource) (
+  ${STALE} and ignoring (state) ${UPPER_BOUND}
+  and on (cluster, target, resource) max_over_time(${STALE}[10m]) == 1
 )`,
-    [UNMEASURED]: `# The targets with a cache that was stale within a day, and whose lag has no upper bound now. A new sidecar has none until the
+    [UNMEASURED]: `# The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new sidecar has none until the
 # cache has caught up with its start, and there is none while the target doesn't answer. Their alerts keep firing.
 group by (cluster, target) (
   stalewatch_cache_state{state=~"unknown|lagging"} == 1
-  and on (cluster, target, resource) last_over_time(${MEASURED}[1d])
+  and on (cluster, target, resource) last_over_time(${MEASURED}[1d]) == 1
   unless on (cluster, target, resource) ${UPPER_BOUND}
 )`,
   },

@@ -114,13 +114,14 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     afterRestart(...cache("fresh", [20, 99]), ...unbounded("unknown", [20, 99], "secrets")),
     "CacheStalled 6-28",
   ],
-  "a stalled cache that recovers, while a healthy one becomes unknown": [
+  "a stalled cache that recovers, beside one that recovered earlier and is now unknown": [
     pod(
       "a",
       [0, 99],
       ...cache("stalled", [5, 20]),
       ...cache("fresh", [20, 99]),
-      ...cache("fresh", [0, 20], "jobs"),
+      ...cache("lagging", [0, 1], "jobs"),
+      ...cache("fresh", [1, 20], "jobs"),
       ...unbounded("unknown", [20, 99], "jobs"),
     ),
     "CacheStalled 6-26",
