@@ -86,12 +86,11 @@ export class FaultBed implements AsyncDisposable {
    * `timeoutSeconds`.
    */
   async recovered(timeoutSeconds: number): Promise<void> {
-    const leases = new Set<string>();
     const isEqual = async (): Promise<boolean> => {
       expect(versionsOf(this.jobs.lister.list())).toEqual(await serverVersions(this.cluster, "/apis/batch/v1/jobs"));
       const { targets } = await this.sidecar.sidecar.api<TargetsReport>("targets");
       expect(targets.filter(({ up }) => !up)).toEqual([]);
-      expect(await this.sidecar.differences(this.cluster, CACHES, leases)).toEqual([]);
+      expect(await this.sidecar.differences(this.cluster, CACHES)).toEqual([]);
       return true;
     };
     await eventually("all caches equal fresh lists", isEqual, { timeoutMs: timeoutSeconds * 1_000, everyMs: 500 });
