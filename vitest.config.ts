@@ -14,6 +14,7 @@ export const compileCache: string = join(tmpdir(), "node-compile-cache");
 /** They depend on the heap, the steps, the signals or the modules of the process, so each needs its own. The others share workers, which halves the total time. */
 const ISOLATED = [
   "test/cluster/sources/recording/linear-cost.test.ts",
+  "test/jobs/alerts/many-failures.test.ts",
   "test/lag/head-table.test.ts",
   "test/library/client-node/recorded-writes.test.ts",
   "test/library/client-node/unrecorded-writes.test.ts",

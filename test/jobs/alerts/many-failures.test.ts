@@ -28,7 +28,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
     installedAt: () => 0,
     sinceMsOf: (one) => findings.sinceMsOf(one),
   });
-  const heaps: number[] = [];
+  const heaps = new Map<number, number>();
   for (let index = 1; index <= 100_000; index++) {
     // All fail within a day, so that none expires. A program deletes every second one at once, and a person the others.
     const second = Math.floor(index / 2);
@@ -41,13 +41,14 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
     evaluation.apply([[resources.jobs, failed]], at(second));
     snapshot.delete(resources.jobs, failed.metadata);
     evaluation.apply([[resources.jobs, failed]], at(second));
-    if (index % 10_000 === 0) decider.decide(findings.list(undefined), at(second));
-    if (index % 50_000 === 0) heaps.push(heapUsed());
+    if (index % 10_000 !== 0) continue;
+    decider.decide(findings.list(undefined), at(second));
+    // The table of a WeakMap grows with the keys between two full collections, so they must come at fixed points.
+    heaps.set(index, heapUsed());
   }
   expect(findings.list(undefined)).toHaveLength(2_000);
   expect(findings.workloads.all().length).toBeLessThanOrEqual(10_000);
   expect(findings.workloads.allRuns().length).toBeLessThanOrEqual(10_000);
-  const [halfway = 0, atEnd = 0] = heaps;
   // 40 bytes for each further Job would exceed this.
-  expect(atEnd - halfway).toBeLessThan(2_000_000);
+  expect(heaps.get(100_000)! - heaps.get(50_000)!).toBeLessThan(2_000_000);
 });
