@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -83,17 +84,25 @@ export class FaultBed implements AsyncDisposable {
 
   /**
    * Waits until all caches equal fresh lists, by names and versions, and the caches of kube-controller-manager are monitored. Throws after
-   * `timeoutSeconds`.
+   * `timeoutSeconds`. Returns what was last to recover.
    */
-  async recovered(timeoutSeconds: number): Promise<void> {
+  async recovered(timeoutSeconds: number): Promise<string> {
+    let last = "";
     const isEqual = async (): Promise<boolean> => {
-      expect(versionsOf(this.jobs.lister.list())).toEqual(await serverVersions(this.cluster, "/apis/batch/v1/jobs"));
+      const jobs = versionsOf(this.jobs.lister.list());
+      const hasJobs = isDeepStrictEqual(jobs, await serverVersions(this.cluster, "/apis/batch/v1/jobs"));
       const { targets } = await this.sidecar.sidecar.api<TargetsReport>("targets");
-      expect(targets.filter(({ up }) => !up)).toEqual([]);
-      expect(await this.sidecar.differences(this.cluster, CACHES)).toEqual([]);
+      const behind = [
+        ...(hasJobs ? [] : ["the library's Jobs differ"]),
+        ...targets.filter(({ up }) => !up).map(({ name }) => `${name} is down`),
+        ...(await this.sidecar.differences(this.cluster, CACHES)),
+      ];
+      last = behind.join("; ") || last;
+      expect(behind).toEqual([]);
       return true;
     };
     await eventually("all caches equal fresh lists", isEqual, { timeoutMs: timeoutSeconds * 1_000, everyMs: 500 });
+    return last;
   }
 
   async startSidecar(): Promise<void> {

@@ -32,7 +32,10 @@ async function runFault(bed: FaultBed): Promise<EndedFault> {
 async function expectRecovery({ bed, endedAt, earlierLogLines }: EndedFault): Promise<readonly string[]> {
   const { fault } = bed;
   const seconds = await bed.recovered(LIMIT_SECONDS).then(
-    () => (performance.now() - endedAt) / 1_000,
+    (last) => {
+      console.log(`${fault.name}: last to recover: ${last || "nothing"}`);
+      return (performance.now() - endedAt) / 1_000;
+    },
     (error: unknown) => {
       console.error(fault.name, error);
       return Infinity;
