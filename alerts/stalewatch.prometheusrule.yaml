@@ -499,13 +499,18 @@ spec:
               or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
                 unless on (cluster, job, instance) stalewatch_check_threshold_seconds
             )
-        # 1 while a cache is stale and its lag has an upper bound, and 0 for a while after it has recovered. Caches
-        # without that bound, such as those of a forbidden type, can never be shown to have recovered.
+        # The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can
+        # never be shown to have recovered.
+        - record: cache:stalewatch_internal_stale:group
+          expr: |-
+            group by (cluster, target, resource) (stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds)
+        # 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next
+        # rule reads a whole day.
         - record: cache:stalewatch_internal_measured_stale:max
           expr: |-
             max by (cluster, target, resource) (
               stalewatch_cache_state{state=~"lagging|stalled"} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds
-              and on (cluster, target, resource) max_over_time(stalewatch_cache_state{state=~"lagging|stalled"}[10m]) == 1
+              and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])
             )
         # The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new
         # sidecar has none until the cache has caught up with its start, and there is none while the target doesn't

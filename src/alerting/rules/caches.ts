@@ -16,6 +16,7 @@ const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
 const STALE = 'stalewatch_cache_state{state=~"lagging|stalled"}';
 const UPPER_BOUND = "stalewatch_cache_lag_upper_bound_seconds";
+const SEEN_STALE = "cache:stalewatch_internal_stale:group";
 const MEASURED = "cache:stalewatch_internal_measured_stale:max";
 const UNMEASURED = "target:stalewatch_internal_unmeasured:group";
 
@@ -47,11 +48,13 @@ max by (cluster, program_id, resource) (
 )`,
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
 max by (cluster, target) ${fromSidecar(LAGGING)}`,
-    [MEASURED]: `# 1 while a cache is stale and its lag has an upper bound, and 0 for a while after it has recovered. Caches without that bound,
-# such as those of a forbidden type, can never be shown to have recovered.
+    [SEEN_STALE]: `# The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can never be shown
+# to have recovered.
+group by (cluster, target, resource) (${STALE} == 1 and ignoring (state) ${UPPER_BOUND})`,
+    [MEASURED]: `# 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next rule reads a whole day.
 max by (cluster, target, resource) (
   ${STALE} and ignoring (state) ${UPPER_BOUND}
-  and on (cluster, target, resource) max_over_time(${STALE}[10m]) == 1
+  and on (cluster, target, resource) last_over_time(${SEEN_STALE}[1d])
 )`,
     [UNMEASURED]: `# The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new sidecar has none until the
 # cache has caught up with its start, and there is none while the target doesn't answer. Their alerts keep firing.

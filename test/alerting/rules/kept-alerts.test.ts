@@ -7,7 +7,7 @@ import { stuck } from "../cases/jobs.ts";
 import { staleCache } from "../cases/own-caches.ts";
 import { noAnswer } from "../cases/rivals.ts";
 import { withDecisions } from "../decided.ts";
-import { type FiredAlert, firedAlerts, renderedAlerts, type Series, START } from "../evaluate.ts";
+import { type FiredAlert, firedAlerts, queryResults, renderedAlerts, type Series, START } from "../evaluate.ts";
 import { promtoolMissing } from "../promtool.ts";
 import { withRulerLabels } from "../rulers.ts";
 import { series, sidecar } from "../rule-case.ts";
@@ -125,6 +125,19 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
       ...unbounded("unknown", [20, 99], "jobs"),
     ),
     "CacheStalled 6-26",
+  ],
+  "a stalled cache that recovers, beside one whose recovery was only seen late": [
+    pod(
+      "a",
+      [0, 99],
+      ...cache("stalled", [35, 50]),
+      ...cache("fresh", [50, 99]),
+      ...cache("lagging", [0, 1], "jobs"),
+      ...unbounded("unknown", [1, 25], "jobs"),
+      ...cache("fresh", [25, 40], "jobs"),
+      ...unbounded("unknown", [40, 99], "jobs"),
+    ),
+    "CacheStalled 36-56",
   ],
   "a stalled cache of a type that the sidecar may not watch": [
     pod("a", [0, 99], ...unbounded("stalled", [5, 20]), ...unbounded("unknown", [20, 99])),
@@ -258,6 +271,23 @@ describe.skipIf(promtoolMissing)("a kept alert", { timeout: 180_000 }, () => {
   it("ends after a day in which a stalled cache can't be judged", () => {
     const fired = firedAlerts(only("caches"), afterRestart(...unbounded("unknown", [20, Infinity])), 1_500);
     expect(fired).toMatchObject([{ from: 6, until: expect.closeTo(1_466, -1) as number, wasInterrupted: false }]);
+  });
+
+  it("remembers the state of a cache only if it has been stale, so that healthy caches cost no series", () => {
+    const [measured] = only("caches").groups.flatMap(({ rules }) =>
+      rules.flatMap((rule) => ("record" in rule && rule.record.includes("measured_stale") ? rule.expr : [])),
+    );
+    const own = [
+      ...cache("fresh", [0, 99]),
+      ...cache("fresh", [0, 99], "jobs"),
+      series(
+        "cache:stalewatch_internal_stale:group",
+        { target: cacheState({}).labels["target"], resource: "jobs" },
+        1,
+        1,
+      ),
+    ];
+    expect(queryResults([measured], own, 10)).toEqual([[0]]);
   });
 
   it("ends after a day of a stale API server", () => {

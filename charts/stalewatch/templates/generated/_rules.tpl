@@ -405,8 +405,12 @@ generated: {
           "expr": "max by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
         },
         {
+          "record": "cache:stalewatch_internal_stale:group",
+          "expr": "group by ({{ $.clusterLabel }}, target, resource) (stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }})",
+        },
+        {
           "record": "cache:stalewatch_internal_measured_stale:max",
-          "expr": "max by ({{ $.clusterLabel }}, target, resource) (\n  stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  and on ({{ $.clusterLabel }}, target, resource) max_over_time(stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]) == 1\n)",
+          "expr": "max by ({{ $.clusterLabel }}, target, resource) (\n  stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  and on ({{ $.clusterLabel }}, target, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])\n)",
         },
         {
           "record": "target:stalewatch_internal_unmeasured:group",
@@ -1322,10 +1326,8 @@ generated: {
   "controller:stale_sync_skips:total": ["# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of","# the metric, which rate() would drop, so this records the counters."],
   "cache:stalewatch_internal_fresh:max5m": ["# 1 if the sidecar has recently found a program's cache fresh, and otherwise 0. StalewatchStaleSkips reads","# it."],
   "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0."],
-  "cache:stalewatch_internal_measured_stale:max": [
-    "# 1 while a cache is stale and its lag has an upper bound, and 0 for a while after it has recovered. Caches",
-    "# without that bound, such as those of a forbidden type, can never be shown to have recovered.",
-  ],
+  "cache:stalewatch_internal_stale:group": ["# The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can","# never be shown to have recovered."],
+  "cache:stalewatch_internal_measured_stale:max": ["# 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next","# rule reads a whole day."],
   "target:stalewatch_internal_unmeasured:group": [
     "# The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new",
     "# sidecar has none until the cache has caught up with its start, and there is none while the target doesn't",
