@@ -485,28 +485,29 @@ groups:
             or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
-      # The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can
-      # never be shown to have recovered.
+      # The caches that have been stale for 2 minutes.
       - record: cache:stalewatch_internal_stale:group
         expr: |-
-          group by (cluster, target, resource) (stalewatch_cache_state{state=~"lagging|stalled"} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds)
-      # 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next
-      # rule reads a whole day.
+          group by (cluster, target, group, resource) (min_over_time(stalewatch_cache_state{state=~"lagging|stalled"}[2m]) == 1)
+      # 1 while such a cache is stale, and 0 once it has recovered. Only those of the past day are recorded,
+      # because the next rule reads a whole day. Caches without an upper bound on their lag, such as those of a
+      # forbidden type, can never be shown to have recovered.
       - record: cache:stalewatch_internal_measured_stale:max
         expr: |-
-          max by (cluster, target, resource) (
+          max by (cluster, target, group, resource) (
             stalewatch_cache_state{state=~"lagging|stalled"} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds
-            and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])
+            and on (cluster, target, group, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])
           )
       # The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new
-      # sidecar has none until the cache has caught up with its start, and there is none while the target doesn't
-      # answer. Their alerts keep firing.
+      # sidecar has none until the cache has caught up with its start. Their alerts keep firing. If the target
+      # doesn't answer, StalewatchTargetDown takes over.
       - record: target:stalewatch_internal_unmeasured:group
         expr: |-
           group by (cluster, target) (
             stalewatch_cache_state{state=~"unknown|lagging"} == 1
-            and on (cluster, target, resource) last_over_time(cache:stalewatch_internal_measured_stale:max[1d]) == 1
-            unless on (cluster, target, resource) stalewatch_cache_lag_upper_bound_seconds
+            and on (cluster, target, group, resource) last_over_time(cache:stalewatch_internal_measured_stale:max[1d]) == 1
+            unless on (cluster, target, group, resource) stalewatch_cache_lag_upper_bound_seconds
+            unless on (cluster, target) max_over_time(stalewatch_target_up[15m]) == 0
           )
       # Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred
       # twice, recoveries of up to 5 minutes no longer reset the alert's timer.

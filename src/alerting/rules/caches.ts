@@ -16,6 +16,7 @@ const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
 const STALE = 'stalewatch_cache_state{state=~"lagging|stalled"}';
 const UPPER_BOUND = "stalewatch_cache_lag_upper_bound_seconds";
+const CACHE = "cluster, target, group, resource";
 const SEEN_STALE = "cache:stalewatch_internal_stale:group";
 const MEASURED = "cache:stalewatch_internal_measured_stale:max";
 const UNMEASURED = "target:stalewatch_internal_unmeasured:group";
@@ -48,20 +49,21 @@ max by (cluster, program_id, resource) (
 )`,
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
 max by (cluster, target) ${fromSidecar(LAGGING)}`,
-    [SEEN_STALE]: `# The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can never be shown
-# to have recovered.
-group by (cluster, target, resource) (${STALE} == 1 and ignoring (state) ${UPPER_BOUND})`,
-    [MEASURED]: `# 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next rule reads a whole day.
-max by (cluster, target, resource) (
+    [SEEN_STALE]: `# The caches that have been stale for 2 minutes.
+group by (${CACHE}) (min_over_time(${STALE}[2m]) == 1)`,
+    [MEASURED]: `# 1 while such a cache is stale, and 0 once it has recovered. Only those of the past day are recorded, because the next rule reads
+# a whole day. Caches without an upper bound on their lag, such as those of a forbidden type, can never be shown to have recovered.
+max by (${CACHE}) (
   ${STALE} and ignoring (state) ${UPPER_BOUND}
-  and on (cluster, target, resource) last_over_time(${SEEN_STALE}[1d])
+  and on (${CACHE}) last_over_time(${SEEN_STALE}[1d])
 )`,
     [UNMEASURED]: `# The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new sidecar has none until the
-# cache has caught up with its start, and there is none while the target doesn't answer. Their alerts keep firing.
+# cache has caught up with its start. Their alerts keep firing. If the target doesn't answer, StalewatchTargetDown takes over.
 group by (cluster, target) (
   stalewatch_cache_state{state=~"unknown|lagging"} == 1
-  and on (cluster, target, resource) last_over_time(${MEASURED}[1d]) == 1
-  unless on (cluster, target, resource) ${UPPER_BOUND}
+  and on (${CACHE}) last_over_time(${MEASURED}[1d]) == 1
+  unless on (${CACHE}) ${UPPER_BOUND}
+  unless on (cluster, target) max_over_time(stalewatch_target_up[15m]) == 0
 )`,
   },
   alerts: [

@@ -50,6 +50,11 @@ function cache(...args: Parameters<typeof unbounded>): Series[] {
   return [...own, { ...own[1], metric: "stalewatch_cache_lag_upper_bound_seconds" }];
 }
 
+const silentFrom = (from: number): Series => ({
+  ...series("stalewatch_target_up", { target: cacheState({}).labels["target"] }, 0, 1),
+  from,
+});
+
 const afterRestart = (...own: Series[]): Series[] => [
   ...pod("a", [0, 20], ...cache("stalled", [5, 20])),
   ...pod("b", [20, Infinity], ...own),
@@ -120,8 +125,8 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
       [0, 99],
       ...cache("stalled", [5, 20]),
       ...cache("fresh", [20, 99]),
-      ...cache("lagging", [0, 1], "jobs"),
-      ...cache("fresh", [1, 20], "jobs"),
+      ...cache("lagging", [0, 3], "jobs"),
+      ...cache("fresh", [3, 20], "jobs"),
       ...unbounded("unknown", [20, 99], "jobs"),
     ),
     "CacheStalled 6-26",
@@ -132,12 +137,37 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
       [0, 99],
       ...cache("stalled", [35, 50]),
       ...cache("fresh", [50, 99]),
-      ...cache("lagging", [0, 1], "jobs"),
-      ...unbounded("unknown", [1, 25], "jobs"),
+      ...cache("lagging", [0, 3], "jobs"),
+      ...unbounded("unknown", [3, 25], "jobs"),
       ...cache("fresh", [25, 40], "jobs"),
       ...unbounded("unknown", [40, 99], "jobs"),
     ),
     "CacheStalled 36-56",
+  ],
+  "a stalled cache that recovers, beside one that lagged for a moment and has been unknown since": [
+    pod(
+      "a",
+      [0, 99],
+      ...cache("stalled", [35, 50]),
+      ...cache("fresh", [50, 99]),
+      ...cache("lagging", [2, 3], "jobs").map((one, index) => (index === 0 ? { ...one, healthy: 0 } : one)),
+      ...unbounded("unknown", [3, 99], "jobs"),
+    ),
+    "CacheStalled 36-56",
+  ],
+  "a stalled cache that is gone, beside an unknown one of the same name in another group": [
+    pod(
+      "a",
+      [0, 99],
+      ...withLabels(cache("stalled", [5, 20]), { group: "x" }),
+      ...withLabels(unbounded("unknown", [0, 99]), { group: "y" }),
+    ),
+    "CacheStalled 6-26",
+  ],
+  "a stalled pod whose node is lost": [
+    pod("a", [0, 99], ...cache("stalled", [5, 20]), ...unbounded("unknown", [20, 99]), silentFrom(20)),
+    "CacheStalled 6-41",
+    "TargetDown 35-",
   ],
   "a stalled cache of a type that the sidecar may not watch": [
     pod("a", [0, 99], ...unbounded("stalled", [5, 20]), ...unbounded("unknown", [20, 99])),

@@ -406,15 +406,15 @@ generated: {
         },
         {
           "record": "cache:stalewatch_internal_stale:group",
-          "expr": "group by ({{ $.clusterLabel }}, target, resource) (stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} == 1 and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }})",
+          "expr": "group by ({{ $.clusterLabel }}, target, group, resource) (min_over_time(stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[2m]) == 1)",
         },
         {
           "record": "cache:stalewatch_internal_measured_stale:max",
-          "expr": "max by ({{ $.clusterLabel }}, target, resource) (\n  stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  and on ({{ $.clusterLabel }}, target, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])\n)",
+          "expr": "max by ({{ $.clusterLabel }}, target, group, resource) (\n  stalewatch_cache_state{state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}} and ignoring (state) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  and on ({{ $.clusterLabel }}, target, group, resource) last_over_time(cache:stalewatch_internal_stale:group[1d])\n)",
         },
         {
           "record": "target:stalewatch_internal_unmeasured:group",
-          "expr": "group by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_state{state=~\"unknown|lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  and on ({{ $.clusterLabel }}, target, resource) last_over_time(cache:stalewatch_internal_measured_stale:max[1d]) == 1\n  unless on ({{ $.clusterLabel }}, target, resource) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
+          "expr": "group by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_state{state=~\"unknown|lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  and on ({{ $.clusterLabel }}, target, group, resource) last_over_time(cache:stalewatch_internal_measured_stale:max[1d]) == 1\n  unless on ({{ $.clusterLabel }}, target, group, resource) stalewatch_cache_lag_upper_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  unless on ({{ $.clusterLabel }}, target) max_over_time(stalewatch_target_up{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m]) == 0\n)",
         },
         {
           "alert": "StalewatchCacheLagging",
@@ -1326,12 +1326,16 @@ generated: {
   "controller:stale_sync_skips:total": ["# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of","# the metric, which rate() would drop, so this records the counters."],
   "cache:stalewatch_internal_fresh:max5m": ["# 1 if the sidecar has recently found a program's cache fresh, and otherwise 0. StalewatchStaleSkips reads","# it."],
   "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0."],
-  "cache:stalewatch_internal_stale:group": ["# The stale caches whose lag has an upper bound. Caches without one, such as those of a forbidden type, can","# never be shown to have recovered."],
-  "cache:stalewatch_internal_measured_stale:max": ["# 1 for such a cache, and 0 once it has recovered. Only those of the past day are recorded, because the next","# rule reads a whole day."],
+  "cache:stalewatch_internal_stale:group": ["# The caches that have been stale for 2 minutes."],
+  "cache:stalewatch_internal_measured_stale:max": [
+    "# 1 while such a cache is stale, and 0 once it has recovered. Only those of the past day are recorded,",
+    "# because the next rule reads a whole day. Caches without an upper bound on their lag, such as those of a",
+    "# forbidden type, can never be shown to have recovered.",
+  ],
   "target:stalewatch_internal_unmeasured:group": [
     "# The targets with a cache that was stale when last measured, and whose lag has no upper bound now. A new",
-    "# sidecar has none until the cache has caught up with its start, and there is none while the target doesn't",
-    "# answer. Their alerts keep firing.",
+    "# sidecar has none until the cache has caught up with its start. Their alerts keep firing. If the target",
+    "# doesn't answer, StalewatchTargetDown takes over.",
   ],
   "job:stalewatch_internal_sidecar:info": ["# Where each sidecar runs, as in ops/stalewatch:8083, if it knows. That stays the same when its pod is","# replaced."],
   "controller:stalewatch_no_answer_since:min": ["# Since when each controller has not answered, unless that is the effect of another finding."],
