@@ -87,6 +87,7 @@ export class FaultBed implements AsyncDisposable {
    * `timeoutSeconds`. Returns what was last to recover.
    */
   async recovered(timeoutSeconds: number): Promise<string> {
+    const leases = new Set<string>();
     let last = "";
     const isEqual = async (): Promise<boolean> => {
       const jobs = versionsOf(this.jobs.lister.list());
@@ -95,7 +96,7 @@ export class FaultBed implements AsyncDisposable {
       const behind = [
         ...(hasJobs ? [] : ["the library's Jobs differ"]),
         ...targets.filter(({ up }) => !up).map(({ name }) => `${name} is down`),
-        ...(await this.sidecar.differences(this.cluster, CACHES)),
+        ...(await this.sidecar.differences(this.cluster, CACHES, leases)),
       ];
       last = behind.join("; ") || last;
       expect(behind).toEqual([]);

@@ -37,8 +37,12 @@ export class ObservedSidecar implements AsyncDisposable {
     return (await (await fetch(`${this.#observer}/memory`)).json()) as NodeJS.MemoryUsage;
   }
 
-  /** Compares each cache with a fresh list, by names and versions. Returns what differs. Each item of `requiredTypes` needs a cache of its own. */
-  async differences(cluster: ClusterAccess, requiredTypes: readonly string[]): Promise<string[]> {
+  /**
+   * Compares each cache with a fresh list, by names and versions. Returns what differs. Each item of `requiredTypes` needs a cache of its own.
+   * `leases` collects the versions of Leases over the calls of one wait, and each of them counts. The sidecar lists Leases as often as the API
+   * server renews its own, so a healthy cache can be one renewal behind nearly all the time.
+   */
+  async differences(cluster: ClusterAccess, requiredTypes: readonly string[], leases: Set<string>): Promise<string[]> {
     const caches = (await (await fetch(this.#observer)).json()) as readonly CacheContents[];
     const found = [...Map.groupBy(requiredTypes, (type) => type)].flatMap(([type, { length }]) =>
       caches.filter(({ list }) => list.includes(`/${type}?`)).length < length ? `a cache of ${type} is missing` : [],
@@ -46,7 +50,8 @@ export class ObservedSidecar implements AsyncDisposable {
     for (const { list, versions } of caches) {
       const fresh = await serverVersions(cluster, list);
       const names = new Set([...Object.keys(fresh), ...Object.keys(versions)]);
-      const different = [...names].filter((name) => fresh[name] !== versions[name]);
+      if (list.includes("/leases?")) for (const version of Object.values(fresh)) leases.add(version);
+      const different = [...names].filter((name) => fresh[name] !== versions[name] && !leases.has(versions[name]));
       if (different.length > 0) found.push(`${list}: ${different.length} of ${names.size} objects differ`);
     }
     return found;
