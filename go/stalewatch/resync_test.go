@@ -88,18 +88,21 @@ func TestAnObjectCountsOnceForEachTypeThatEnqueuesIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			isController := true
-			existing := []client.Object{secret("a"), secret("b"), testkit.ConfigMap("of-a"), testkit.ConfigMap("also-of-a")}
-			for _, child := range existing[2:] {
-				child.SetOwnerReferences([]metav1.OwnerReference{
-					{APIVersion: "v1", Kind: "Secret", Name: "a", UID: "a", Controller: &isController},
-				})
-			}
-			o := start(t, setup{existing: existing, options: func(options *manager.Options) {
+			o := start(t, setup{existing: []client.Object{secret("a"), secret("b")}, options: func(options *manager.Options) {
 				options.Controller.UsePriorityQueue = &hasPriorities
 			}})
 			gate := NewGate(o.name, idleReconciler)
 			o.Must(builder.ControllerManagedBy(o.manager).Named(o.name + "-real").For(&corev1.Secret{}).
 				Owns(&corev1.ConfigMap{}).WithOptions(gate.Options(o.manager)).Complete(gate))
+			// While events of two types are being delivered, an add may have come from either.
+			o.Eventually("each counts once", func() bool { return o.metric(reconcilesMetric) == 2 })
+			for _, name := range []string{"of-a", "also-of-a"} {
+				child := testkit.ConfigMap(name)
+				child.OwnerReferences = []metav1.OwnerReference{
+					{APIVersion: "v1", Kind: "Secret", Name: "a", UID: "a", Controller: &isController},
+				}
+				o.Must(o.direct().Create(context.Background(), child))
+			}
 			o.Eventually("a counts twice, and b once", func() bool {
 				return o.metric(objectsMetric) == 2 && o.metric(reconcilesMetric) == 3
 			})

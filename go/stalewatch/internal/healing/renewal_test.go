@@ -74,9 +74,15 @@ func startScript(t *testing.T, timing WatchTiming, options metav1.ListOptions, p
 func startQuiet(t *testing.T, timing WatchTiming) (s *script, old, trial *scriptedWatch, out <-chan watch.Event) {
 	seconds := int64(36000)
 	s = startScript(t, timing, metav1.ListOptions{ResourceVersion: "10", TimeoutSeconds: &seconds}, nil)
-	old = testkit.Receive(t, s.requests).accept()
-	out = testkit.Receive(t, s.opened).ResultChan()
-	return s, old, testkit.Receive(t, s.requests), out
+	// A watch is quiet after a millisecond, so a trial can overtake its request.
+	for old == nil || trial == nil {
+		if request := testkit.Receive(t, s.requests); *request.options.TimeoutSeconds == seconds {
+			old = request.accept()
+		} else {
+			trial = request
+		}
+	}
+	return s, old, trial, testkit.Receive(t, s.opened).ResultChan()
 }
 
 func (s *script) expectDelivery(from *scriptedWatch, version string, out <-chan watch.Event) {
