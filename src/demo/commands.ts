@@ -56,11 +56,14 @@ export class Commands {
     this.#narrator.say(`\n$ ${this.program} ${command} --sidecar ${url}\n${output.trimEnd()}`);
   }
 
-  /** Waits for the expected findings, and prints them. */
+  /**
+   * Waits for the expected findings, and prints them. It also waits until nothing is pending, because a Job from an
+   * earlier scene has a stale status for a moment as it ends.
+   */
   async showJobs(what: string, isExpected: (findings: JobsReport["findings"]) => boolean): Promise<void> {
     const report = await this.#narrator.until(what, async () => {
       const jobs = await this.#report<JobsReport>("/api/v1/jobs");
-      return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
+      return isExpected(jobs.findings) && jobs.unread.length === 0 && !jobs.young && jobs;
     });
     this.print("jobs", this.#commandLine.renderJobs(report));
   }
