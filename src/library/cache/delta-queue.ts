@@ -23,7 +23,7 @@ export interface DeltaQueueOptions<T extends KubeObject> {
   readonly handlers: EventHandlers<T>;
   readonly conditions: CacheConditions;
   readonly counters: CacheCounters;
-  /** Whether the changes that the current relist finds count as missed by the watch. */
+  /** Whether the changes that the current relist finds count as lost events. */
   readonly countsDifferences: () => boolean;
   /** Observes the seconds per batch. */
   readonly latency: Histogram;

@@ -81,8 +81,7 @@ export class Reflector<T extends KubeObject> {
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   /** Aborts only that request when a renewal replaces it, so that the watching state continues. */
   #replaced: AbortController = new AbortController();
-  /** Whether the last list was only meant to get ahead of a late watch. Its differences then aren't lost events. */
-  #hasOvertakenWatch = false;
+  #listShowsLosses = false;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
   /** Turns false for good once the API server refuses WatchList, or the bookmark that ends one doesn't arrive. */
@@ -121,6 +120,14 @@ export class Reflector<T extends KubeObject> {
     return this.#lastContactAt;
   }
 
+  /**
+   * Whether the differences that the last list found are lost events. They aren't after a known gap, such as an outage
+   * or a restore, or if the list was only meant to get ahead of a late watch.
+   */
+  get listShowsLosses(): boolean {
+    return this.#listShowsLosses;
+  }
+
   /** Renews quiet watches, audits the sink unless `auditEveryMs` is 0, and collects evidence that it's stale. */
   supervise(contents: () => Contents, auditEveryMs: number): WatchSource {
     const cache = { ...this.#options, contents };
@@ -132,7 +139,6 @@ export class Reflector<T extends KubeObject> {
       relist: (reason) => this.state !== "listing" && this.relist(reason),
       missedChange: () => renewals.missedChange(contents().version),
       auditSoon: () => renewals.auditSoon(),
-      hasOvertakenWatch: () => this.#hasOvertakenWatch || this.#isUnwatchable,
     };
   }
 
@@ -232,7 +238,8 @@ export class Reflector<T extends KubeObject> {
     const rewind = compareVersions(version, from) === -1;
     // A caller has reported the regression while this list was in progress.
     if (rewind && this.#request === "rewind") this.#request = undefined;
-    this.#hasOvertakenWatch = reason === "verification" && !rewind && !this.#renewals?.evidence().hasLostEvents;
+    // Without an audit, we take the word of whoever asked for the list.
+    this.#listShowsLosses = reason === "verification" && !rewind && this.#renewals?.evidence().hasLostEvents !== false;
     if (reason !== "first") {
       const actual = rewind ? "rewind" : reason;
       counters.relists[actual].inc();

@@ -37,6 +37,4 @@ export interface WatchSource {
   missedChange(): void;
   /** Starts an audit early, if its budget allows. */
   auditSoon(): void;
-  /** Returns true if its last list was only meant to overtake a late or silent watch. What such a list finds isn't lost, just not delivered yet. */
-  hasOvertakenWatch(): boolean;
 }

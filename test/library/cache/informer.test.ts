@@ -212,11 +212,15 @@ test("reports a recreated object after a relist as an update with both UIDs", as
   expect(uids).toEqual(["uid-a", "uid-second"]);
 });
 
-test("counts and reports only the differences that a relist finds", async () => {
+test.each([
+  ["verification", [2, 1, 1]],
+  ["expired", [0, 0, 0]],
+])("reports the differences that a relist finds, and counts them if they were lost: %s", async (reason, counts) => {
   await rig.started(10, [object("same", 1), object("changed", 2), object("gone", 3)]);
   const differences = (change: string): number => rig.meter.total("stalewatch_missed_watch_events_total", { change });
   expect(["added", "updated", "deleted"].map(differences)).toEqual([0, 0, 0]);
-  rig.server.lastWatch.fail(expired());
+  if (reason === "expired") rig.server.lastWatch.fail(expired());
+  else rig.informer.relist("verification");
   await rig.clock.advance(2_000);
   await rig.respond("20", [object("same", 1), object("changed", 12), object("new", 13), object("newer", 14)]);
   expect(rig.events).toEqual([
@@ -225,7 +229,16 @@ test("counts and reports only the differences that a relist finds", async () => 
     "add new@13 (relist)",
     "add newer@14 (relist)",
   ]);
-  expect(["added", "updated", "deleted"].map(differences)).toEqual([2, 1, 1]);
+  expect(["added", "updated", "deleted"].map(differences)).toEqual(counts);
+});
+
+test("counts no lost event if a verification finds that etcd was restored", async () => {
+  await rig.started(10, [object("undone", 7)]);
+  rig.informer.relist("verification");
+  await rig.rest();
+  await rig.respond("5", []);
+  expect(rig.events).toEqual(["delete undone@7 (tombstone, relist)"]);
+  expect(rig.meter.total("stalewatch_missed_watch_events_total", {})).toBe(0);
 });
 
 test("keeps no second copy of an object that a relist finds unchanged", async () => {

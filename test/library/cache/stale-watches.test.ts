@@ -238,7 +238,7 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     await scene.advance(30);
     expect(scene.seen).toContain("shop/missed");
     expect(await scene.find(/^store_resource_version.* (\d+)/gm)).toBe(scene.cluster.currentVersion());
-    expect(await scene.find(/^stalewatch_missed_watch_events_total.*"deleted"\} (\d+)/gm)).toBe("6");
+    expect(await scene.find(/^stalewatch_missed_watch_events_total.*"deleted"\} (\d+)/gm)).toBe("0");
     expect(await scene.find(RELISTS)).toBe("rewind 1");
     expect(scene.lines).toEqual([]);
   });

@@ -341,7 +341,7 @@ describe("an event that does not reach the cache", () => {
     rig.cluster.faults.expire(configMaps);
     await rig.settle(HOUR);
     expect(noteOf(rig)).toBe("second");
-    expect(rig.meter.total("stalewatch_missed_watch_events_total", { resource: "configmaps" })).toBe(1);
+    expect(rig.meter.total("stalewatch_relists_total", { resource: "configmaps" })).toBe(1);
     expect(recoveredTriggers(rig)).toEqual(NONE);
   });
 
@@ -383,7 +383,7 @@ describe("an event that does not reach the cache", () => {
     await rig.settle(60_000);
     expect(reconciles[0]).toBe("requeue");
     expect(rig.cluster.objects.get(runs, "shop/z")?.status?.note).toBe("second");
-    expect(rig.meter.total("stalewatch_missed_watch_events_total", { resource: "configmaps" })).toBe(2);
+    expect(rig.meter.total("stalewatch_relists_total", { resource: "configmaps" })).toBe(1);
     expect(recoveredTriggers(rig)).toEqual(NONE);
   });
 });

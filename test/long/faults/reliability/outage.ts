@@ -55,7 +55,7 @@ export const outage: Fault = {
       expect(count("watch_restarts", { reason: "expired", purpose: "cache" })).toBe(1);
       expect(count("list_failures", { reason: "unreachable", purpose: "cache" })).toBeGreaterThan(0);
       expect(count("relists", { reason: "expired" })).toBe(1);
-      expect(count("missed_watch_events", { change: "deleted" })).toBeGreaterThanOrEqual(MISSED.length);
+      expect(count("missed_watch_events", { change: "deleted" })).toBe(0);
     }
   },
 };
