@@ -121,8 +121,8 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Whether the differences that the last list found are lost events. They aren't after a known gap, such as an outage
-   * or a restore, or if the list was only meant to get ahead of a late watch.
+   * Whether the last list repaired lost events. Any other list finds changes that no watch has had a chance to deliver,
+   * for example after an outage or a restore, or because the watch is late.
    */
   get listShowsLosses(): boolean {
     return this.#listShowsLosses;
@@ -239,7 +239,7 @@ export class Reflector<T extends KubeObject> {
     // A caller has reported the regression while this list was in progress.
     if (rewind && this.#request === "rewind") this.#request = undefined;
     // Without an audit, we take the word of whoever asked for the list.
-    this.#listShowsLosses = reason === "verification" && !rewind && this.#renewals?.evidence().hasLostEvents !== false;
+    this.#listShowsLosses = !rewind && (this.#renewals?.evidence().hasLostEvents ?? reason === "verification");
     if (reason !== "first") {
       const actual = rewind ? "rewind" : reason;
       counters.relists[actual].inc();
