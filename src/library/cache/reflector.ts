@@ -60,6 +60,11 @@ export interface ReflectorOptions<T extends KubeObject>
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly observers: Set<WatchObserver> = new Set();
+  /**
+   * Whether the last list repaired lost events. Any other list finds changes that no watch has had a chance to deliver,
+   * for example after an outage or a restore, or because the watch is late.
+   */
+  listShowsLosses = false;
   /** @internal The sink takes the events that this accepts undecoded, from the next watch on. */
   scan: WatchOptions["scan"];
   /** @internal Opens the watches instead of the client. */
@@ -81,7 +86,6 @@ export class Reflector<T extends KubeObject> {
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   /** Aborts only that request when a renewal replaces it, so that the watching state continues. */
   #replaced: AbortController = new AbortController();
-  #listShowsLosses = false;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
   /** Turns false for good once the API server refuses WatchList, or the bookmark that ends one doesn't arrive. */
@@ -118,14 +122,6 @@ export class Reflector<T extends KubeObject> {
 
   get lastContactAt(): number | undefined {
     return this.#lastContactAt;
-  }
-
-  /**
-   * Whether the last list repaired lost events. Any other list finds changes that no watch has had a chance to deliver,
-   * for example after an outage or a restore, or because the watch is late.
-   */
-  get listShowsLosses(): boolean {
-    return this.#listShowsLosses;
   }
 
   /** Renews quiet watches, audits the sink unless `auditEveryMs` is 0, and collects evidence that it's stale. */
@@ -239,7 +235,7 @@ export class Reflector<T extends KubeObject> {
     // A caller has reported the regression while this list was in progress.
     if (rewind && this.#request === "rewind") this.#request = undefined;
     // Without an audit, we take the word of whoever asked for the list.
-    this.#listShowsLosses = !rewind && (this.#renewals?.evidence().hasLostEvents ?? reason === "verification");
+    this.listShowsLosses = !rewind && (this.#renewals?.evidence().hasLostEvents ?? reason === "verification");
     if (reason !== "first") {
       const actual = rewind ? "rewind" : reason;
       counters.relists[actual].inc();

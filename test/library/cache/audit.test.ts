@@ -81,16 +81,17 @@ describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) 
     expect([scene.lists, await scene.find(UNVERIFIED)]).toEqual([1, "0"]);
   });
 
-  it.each([true, false])("counts an expired watch's relist only if it repairs a proven loss: %s", async (isLost) => {
+  it.each([true, false])("counts an expired watch's relist only if it repairs a proven loss: %s", async (isProven) => {
     await using scene = await start(kind);
     scene.faults.dropNext(jobs, 1);
     scene.create("lost");
     scene.create("delivered");
-    for (let second = 0; isLost && second < 900 && !scene.messages.includes(LOST); second += 1) await scene.advance(1);
+    const limit = isProven ? 900 : 0;
+    for (let second = 0; second < limit && !scene.messages.includes(LOST); second += 1) await scene.advance(1);
     scene.faults.expire(jobs);
     await scene.advance(60);
     expect(await scene.find(/^stalewatch_relists_total.*reason="(\w+)"\} ([1-9])/gm)).toBe("expired 1");
-    expect([scene.seen.has("shop/lost"), await scene.find(MISSED)]).toEqual([true, isLost ? "added 1" : ""]);
+    expect([scene.seen.has("shop/lost"), await scene.find(MISSED)]).toEqual([true, isProven ? "added 1" : ""]);
   });
 
   it("keeps repairing a watch that loses an event every ten seconds for half an hour", async () => {
